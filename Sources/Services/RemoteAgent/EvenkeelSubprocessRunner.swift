@@ -1,5 +1,6 @@
 import Execution
 import Foundation
+import Operations
 import Subprocess
 import Support
 import SystemPackage
@@ -93,7 +94,9 @@ package struct EvenkeelSubprocessRunner: Sendable {
             }
             return last
         }
-        if result.terminationStatus.isSuccess { return CommandResult(output: result.standardOutput) }
+        // A run that has left nodes out has still finished. Its journal tells which they are.
+        let hasFinished = otherExecutable == nil && result.terminationStatus == .exited(ExitStatus.incomplete.rawValue)
+        if result.terminationStatus.isSuccess || hasFinished { return CommandResult(output: result.standardOutput) }
         let words = result.closureResult ?? "ended with \(result.terminationStatus)"
         let name = "evenkeel: "
         return CommandResult(

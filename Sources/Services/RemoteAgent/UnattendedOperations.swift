@@ -29,11 +29,13 @@ package struct UnattendedOperations: Sendable {
         _ goal: PlanGoal,
         _ settings: Settings,
         playbook: ChosenPlaybook,
+        checksMachines: Bool = false,
         runOptions: [String]
     ) async throws -> PlanFileContent {
         let policy = try MaintenancePolicy(settings.policy, file: access.settingsFileName)
         var operation = PlanOperation(goal, settings, policy: policy, playbook: playbook)
         (operation.onlyNeeded, operation.runOptions) = (playbook.hasNeededScript, runOptions)
+        operation.usesSSH = checksMachines && playbook.playbook.needsSSH
         return try await operation.run(on: access, in: context).document
     }
 

@@ -35,6 +35,8 @@ extension SSHClusterFixture {
 
 extension UnattendedTests {
     @Suite struct MaintainTests {
+        private static let always = "daily 00:00-24:00"
+
         /// A daily window that opens in some hours.
         private static var laterWindow: String {
             let hour = (SSHClusterFixture.now.milliseconds / 3_600_000 + 6) % 24
@@ -60,14 +62,14 @@ extension UnattendedTests {
             try await SSHClusterFixture.with { site in
                 try site.maintainAlways("selector: pool=none")
                 try site.scratch.write("", to: "down")
-                try await site.run("maintain --once")
+                try await site.run("maintain --once", exits: 6)
                 try await site.run("status").prints(
                     "No run is recorded",
                     "last window failed",
                     "could not be delivered"
                 )
                 try site.scratch.remove("down")
-                try await site.run("maintain --once")
+                try await site.run("maintain --once", exits: 6)
                 #expect(site.hooks.contains("no node is chosen by the selector pool=none"), "\(site.hooks)")
                 #expect(try await site.status().at("maintenance.undeliveredNotices") == 0)
             }
@@ -81,7 +83,8 @@ extension UnattendedTests {
                 try await site.run("maintain --once --state-dir first", exits: 1)
                 #expect(site.hooks.contains("secret TOKEN is missing"), "\(site.hooks)")
                 try site.configure("secrets: secrets")
-                try await site.finish("maintain --once --state-dir second")
+                try await site.run("maintain --once --state-dir second", exits: 6).says("it still needs")
+                await site.expectDoneOnce()
                 #expect(try !site.scratch.text("second/maintenance/count.json").contains("sesame"))
             }
         }
@@ -96,7 +99,7 @@ extension UnattendedTests {
                     in: "count.yaml"
                 )
                 try site.maintainAlways()
-                try await site.run("maintain --once")
+                try await site.run("maintain --once", exits: 6).says("partly done", "worker-2")
                 await site.expectMaintained(["worker-1", "worker-3", "worker-4"])
                 #expect(try await site.status().at("state") == "finished")
                 #expect(try await site.lastOutcome() == "partlyDone" && site.hooks.contains("worker-2 was not done"))
@@ -126,7 +129,7 @@ extension UnattendedTests {
                 #expect(try await site.status().at("stoppedBy") == "window")
                 try await site.run("pause").prints("is paused")
                 try site.scratch.replace(", paused: true", with: "", in: "evenkeel.yaml")
-                try await site.run("maintain --once")
+                try await site.run("maintain --once", exits: 4)
                 #expect(site.maintainedNodes.isEmpty && site.hooks.contains("it was paused by ops@"), "\(site.hooks)")
                 try await site.finish("resume --window 'daily 00:00-24:00'")
             }
@@ -139,7 +142,7 @@ extension UnattendedTests {
                 try site.scratch.replace("steps:", with: "needed: \"true\"\nsteps:", in: "count.yaml")
                 try site.maintainAlways()
                 try await site.runInNewPod(state: "first").says("4 nodes done")
-                try await site.runInNewPod(state: "second").ends(.exited(0))
+                try await site.runInNewPod(state: "second").ends(.exited(6))
                 #expect(!site.scratch.has("second/journal.sqlite"))
             }
         }
@@ -151,12 +154,67 @@ extension UnattendedTests {
                 _ = try await site.tool.run(["run", "plan.json", "--maintenance", "count"]) { line in
                     if line.contains("pausing safely") { try gate.open() }
                     if line.contains(": drained") {
-                        try await site.run("maintain --once").says("as its entry is paused")
+                        try await site.run("maintain --once", exits: 6).says("as its entry is paused")
                     }
                     return false
                 }
                 #expect(try await site.status().at("stoppedBy") == "service")
                 #expect(site.maintainedNodes.count <= 1)
+            }
+        }
+
+        @Test func `nothing is due outside a window, and a signal interrupts the work`() async throws {
+            let step =
+                #"cd "$(dirname "$SERVICED")"; echo >begun; until test -e open -o ! -e begun; do sleep 0.05; done"#
+            try await SSHClusterFixture.with(script: step) { site in
+                try site.maintainAlways()
+                try site.scratch.replace(Self.always, with: "\(Self.laterWindow) UTC", in: "evenkeel.yaml")
+                try await site.run("maintain --once").says("the next window opens")
+                try site.scratch.replace("\(Self.laterWindow) UTC", with: Self.always, in: "evenkeel.yaml")
+                let script = """
+                    "$0" maintain --once & service=$!
+                    until test -s begun; do kill -0 $service || exit; sleep 0.05; done
+                    kill $service; touch open; wait $service
+                    """
+                try await site.tool.shell(script).ends(.exited(130))
+            }
+        }
+
+        @Test(arguments: [("tool 1", "tool 2"), ("exit 1", "exit 2")])
+        func `an aborted patch is tried again only when its updates or its playbook have changed`(
+            old: String,
+            new: String
+        ) async throws {
+            try await SSHClusterFixture.with(script: #"echo >>"$SERVICED.tries"; exit 1"#) { site in
+                let mirror = try site.scratch.write("tool 1", to: "mirror")
+                let listing =
+                    #"printf 'evenkeel-check\tupdate\t%s\t%s\nevenkeel-check\tupdates\t1\t\tlisted\n' $(cat \#(mirror))"#
+                try site.scratch.replace(
+                    "steps:",
+                    with: "preflight:\n  - name: list\n    run: |\n      \(listing)\nsteps:",
+                    in: "count.yaml"
+                )
+                try site.scratch.replace("timeout:", with: "undo: 'true'\n    timeout:", in: "count.yaml")
+                var window = OldReleaseFixture.Window(from: -60, to: 120)
+                try site.configure(
+                    #"maintenance: [{playbook: count.yaml, selector: role!=bystander, windows: [\#(window.text) UTC]}]"#
+                )
+                func openWindow(until minutes: Int64) throws {
+                    let next = OldReleaseFixture.Window(from: -60, to: minutes)
+                    try site.scratch.replace(window.text, with: next.text, in: "evenkeel.yaml")
+                    window = next
+                }
+                try await site.run("maintain --once", exits: 4).says("waits for a person")
+                try await site.run("abort", exits: nil)
+                try openWindow(until: 180)
+                try await site.run("maintain --once", exits: 6).says(
+                    "neither the playbook nor the updates have changed"
+                )
+                #expect(try site.scratch.text("serviced.tries") == "\n")
+                try site.scratch.replace(old, with: new, in: old.hasPrefix("tool") ? "mirror" : "count.yaml")
+                try openWindow(until: 240)
+                try await site.run("maintain --once", exits: 4)
+                #expect(try site.scratch.text("serviced.tries") == "\n\n")
             }
         }
 
@@ -166,11 +224,12 @@ extension UnattendedTests {
             try await SSHClusterFixture.with(script: #"echo >>"$SERVICED.tries"; exit 1"#) { site in
                 try site.scratch.replace("steps:", with: "needed: \"true\"\nsteps:", in: "count.yaml")
                 try site.maintainAlways()
-                try await site.runInNewPod(state: "first")
+                try await site.plan()
+                try await site.runInNewPod(state: "first").ends(.exited(4))
                 await site.send("DELETE", "/api/v1/namespaces/kube-system/configmaps/evenkeel-maintenance")
-                try await site.runInNewPod(state: "second").says("waits for a person")
+                try await site.runInNewPod(state: "second").ends(.exited(4)).says("waits for a person")
                 #expect(try site.scratch.text("serviced.tries") == "\n")
-                try await site.runInNewPod("abort --from-cluster", state: "second").ends(.exited(4))
+                try await site.runInNewPod("abort \(site.fromCluster())", state: "second").ends(.exited(4))
                 #expect(try await site.status("--state-dir second").at("state") == "aborted")
             }
         }

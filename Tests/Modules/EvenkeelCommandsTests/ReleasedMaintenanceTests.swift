@@ -22,10 +22,10 @@ extension UnattendedTests {
         @Test(arguments: ["maintain", "agent"])
         func `a window that was done is not done again, and the next one is`(service: String) async throws {
             try await OldReleaseFixture.with(state: service) { site in
-                func look(in window: OldReleaseFixture.Window) async throws -> FakeAPIJSONValue {
+                func look(in window: OldReleaseFixture.Window, exits code: Int32 = 0) async throws -> FakeAPIJSONValue {
                     let lines = try #require(Self.settings[service])
                     try site.writeSettings("\(lines)\nwindows: [\(window.text)]")
-                    try await site.run("\(service) --once --state-dir state").omits("damaged")
+                    try await site.run("\(service) --once --state-dir state", exits: code).omits("damaged")
                     return try await site.status()
                 }
                 await site.annotate("worker-5", ["evenkeel.io/hold": "2099-01-02"])
@@ -39,7 +39,10 @@ extension UnattendedTests {
                 #expect(same.at("maintenance.entries") == [])
                 #expect(await site.evictions() == [])
 
-                let next = try await look(in: OldReleaseFixture.Window(from: -60, to: 180))
+                let next = try await look(
+                    in: OldReleaseFixture.Window(from: -60, to: 180),
+                    exits: service == "maintain" ? 6 : 0
+                )
                 #expect(next.at("run") != released.at("run"))
                 #expect(next.at("state") == "finished")
                 #expect(next.at("nodes.node") == ["worker-9"])
@@ -51,10 +54,10 @@ extension UnattendedTests {
         @Test(arguments: waitingRuns)
         func `a run that waits is continued in its next window, and not before`(state: String) async throws {
             try await OldReleaseFixture.with(state: state) { site in
-                func look(in window: OldReleaseFixture.Window) async throws -> FakeAPIJSONValue {
+                func look(in window: OldReleaseFixture.Window, exits code: Int32 = 0) async throws -> FakeAPIJSONValue {
                     let entry = #"playbook: playbook.yaml, selector: "\#(Self.selector("worker-8,worker-9"))""#
                     try site.writeSettings("maintenance: [{\(entry), windows: [\(window.text)]}]")
-                    try await site.run("maintain --once --state-dir state").omits("waits for a person")
+                    try await site.run("maintain --once --state-dir state", exits: code).omits("waits for a person")
                     return try await site.status()
                 }
                 let run = try await site.status().at("run")
@@ -62,7 +65,7 @@ extension UnattendedTests {
                 for window in [
                     OldReleaseFixture.Window(from: 120, to: 240), OldReleaseFixture.Window(from: -120, to: 3),
                 ] {
-                    let status = try await look(in: window)
+                    let status = try await look(in: window, exits: 6)
                     #expect(status.at("run") == run)
                     #expect(status.at("nodesDone") == 0)
                     #expect(await site.evictions() == [])

@@ -6,6 +6,7 @@ import Operations
 import RemoteAgent
 import Storage
 import Support
+import Synchronization
 
 struct MaintainCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -15,7 +16,8 @@ struct MaintainCommand: AsyncParsableCommand {
             In each window it asks which nodes need the playbook, plans them, and runs the plan as `evenkeel run` \
             does. The hooks for `blocked` receive each obstacle, with its fix. Every window ends with one outcome, \
             which `evenkeel status` shows. After a failed node or `evenkeel pause`, nothing starts until a person has \
-            resumed or aborted the run. Clock and settings are read again every minute.
+            resumed or aborted the run. An aborted patch is not tried again until the updates or the playbook change. \
+            Clock and settings are read again every minute.
 
               maintenance:
                 - playbook: os-patch
@@ -28,7 +30,8 @@ struct MaintainCommand: AsyncParsableCommand {
             To pause it, set `paused: true`. To skip a day, add it to `skip`. To skip a node, annotate it with \
             evenkeel.io/hold.
 
-            Exit codes: 0 ended by a signal or with --once, 1 failed, 64 wrong usage.
+            Exit codes: 0 ended by a signal, 1 failed, 64 wrong usage. With --once: 0 all work is done or none is due, \
+            4 a run waits for a person, 6 nodes are left, 130 interrupted.
             """
     )
 
@@ -67,9 +70,7 @@ struct MaintainCommand: AsyncParsableCommand {
             let server = try metricsListen.map(PrometheusMetricsEndpoint.init)
             let (tool, files, metrics) = try await makeCommandRunner(settings)
             let health = MaintenanceMetricsEndpoint(files) { SystemWallClock().now }
-            if once {
-                return try await untilSignalled([{ try await checkOnce(with: tool) }]) { warnWithoutHook(tool) }
-            }
+            if once { return try await runOnce(with: tool) }
             let listener = try await server?.listen()
             var tasks: [@Sendable () async throws -> Void] = [
                 { try await maintain(with: tool) }, { try await sendHeartbeats(through: tool, health) },
@@ -111,12 +112,31 @@ struct MaintainCommand: AsyncParsableCommand {
         return (tool, live.files, metrics)
     }
 
+    private func runOnce(with tool: ScheduledMaintenanceSubprocessRunner) async throws {
+        let isDone = Atomic(false)
+        try await untilSignalled([
+            {
+                try await checkOnce(with: tool)
+                isDone.store(true, ordering: .relaxed)
+            }
+        ]) { warnWithoutHook(tool) }
+        if isDone.load(ordering: .relaxed) { return }
+        throw CommandError("interrupted safely: the next `evenkeel maintain` continues", code: .interrupted)
+    }
+
     private func checkOnce(with tool: ScheduledMaintenanceSubprocessRunner) async throws {
         try await DeadMachineMonitor(clusterOptions, tool.program, tool.context).check(once: true)
         var maintenance = MaintenanceScheduler(tool, time: SystemWallClock())
+        let start = SystemWallClock().now
         _ = try await maintenance.reconcile()
         await sendHeartbeat(through: tool)
-        if let failure = maintenance.failure { throw CommandError(failure.description) }
+        if let opening = maintenance.nextOpening { log(nextOpening: opening, through: tool) }
+        if let unfinished = maintenance.unfinishedWork(since: start) { throw unfinished }
+    }
+
+    private func log(nextOpening opening: Instant, through tool: ScheduledMaintenanceSubprocessRunner) {
+        let time = ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now)
+        tool.log("the next window opens at \(time)")
     }
 
     private func maintain(with tool: ScheduledMaintenanceSubprocessRunner) async throws {
@@ -126,9 +146,7 @@ struct MaintainCommand: AsyncParsableCommand {
             let next = try await maintenance.reconcile()
             if let opening = maintenance.nextOpening, opening != loggedOpening {
                 loggedOpening = opening
-                tool.log(
-                    "the next window opens at \(ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now))"
-                )
+                log(nextOpening: opening, through: tool)
             }
             // Check for a pause request every second. The request must be saved in the cluster quickly. Otherwise it is
             // lost when Evenkeel's pod is deleted.

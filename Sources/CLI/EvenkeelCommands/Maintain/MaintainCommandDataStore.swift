@@ -95,11 +95,14 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
     }
 
     /// Returns this computer's last run. Another computer might have taken it over and ended it. The run is then marked
-    /// as finished.
+    /// as finished or aborted.
     private func lastRunOutsideCluster(_ local: LastRunResumeData?) async throws -> LastRunResumeData? {
         guard var run = local, !run.summary.isOver else { return local }
         let copy = try await options.withBackend(lastSettings) { try await Self.sharedRunState(in: $0) }
-        if copy?.endedRuns.contains(run.summary.id) == true { run.summary.state = .finished }
+        guard let copy, copy.endedRuns.contains(run.summary.id) else { return run }
+        let isAborted =
+            try copy.run.id == run.summary.id && Self.run(of: copy, isActive: false).summary.state == .aborted
+        run.summary.state = isAborted ? .aborted : .finished
         return run
     }
 

@@ -201,6 +201,10 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     package var mayHaveNodesOut: Bool?
     /// The backoff after the scheduler has failed to finish or abort the last run.
     package var retry: RetryBackoff?
+    /// The ID of the run that the scheduler itself aborts, to plan again. That abort says nothing about its patch.
+    package var replacedRun: String?
+    /// For each maintenance name: its last aborted patch, until a run has passed or no node needs it any more.
+    package var abortedPatches: [String: AbortedPatch]?
 
     package init() {}
 
@@ -217,6 +221,6 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         case maintainedNodes = "served"
         case wasRunning = "isAtWork"
         case windows, accountedUntil, open, outcomes, lastSuccess, notices, pause, discardedRun, lastRun,
-            mayHaveNodesOut, retry
+            mayHaveNodesOut, retry, replacedRun, abortedPatches
     }
 }

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+package import Planning
 package import Rollout
 
 /// A summary of a run's events. The scheduler uses it to decide whether it may resume the run unattended.
@@ -47,6 +47,10 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     /// True if the run is known only from the cluster, not from a journal on this computer. Commands then need
     /// `--from-cluster`.
     package var isOnlyInCluster = false
+    /// The digest of the plan's playbook and inputs. The events do not have it, so the caller sets it.
+    package var playbookDigest: String?
+    /// The package versions that the run installs. Nil if its playbook lists none.
+    package var updates: PlannedUpdates?
 
     package init(id: String, state: State) { (self.id, self.state) = (id, state) }
 
@@ -71,6 +75,7 @@ extension UnattendedRunSummary {
             switch entry.event {
             case .sessionStarted(let session):
                 (sessionCount, startSettings, next) = (sessionCount + 1, session.conditions, RunStopCauses())
+                updates = session.changes?.updates ?? updates
             case .skipped(let node, let reason, let code):
                 skippedNodes[node] = code?.leavesNothingToDo == true ? nil : reason
             case .nodeFailed(let node, _, let reason): skippedNodes[node] = reason

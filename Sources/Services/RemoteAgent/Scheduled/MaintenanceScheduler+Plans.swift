@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import Planning
 import Support
 
 /// Makes a plan while a maintenance window is open, and starts the run.
@@ -46,6 +47,11 @@ extension MaintenanceScheduler {
             let selector: LocalizableMessage = entry.entry.selector.map { " by the selector \($0)" } ?? ""
             return endWindow(of: entry.name, .failed, "no node is chosen\(selector): correct the entry", notifies: true)
         }
+        if let aborted = try await abortedPatch(repeatedBy: plan, of: entry) {
+            let text: LocalizableMessage =
+                "\(aborted.run) was aborted, and neither the playbook nor the updates have changed since: to try again, run the playbook on one node by hand"
+            return endWindow(of: entry.name, .failed, text, notifies: true)
+        }
         await saveAndDeliver()
         // Check again that the run may start. During planning, the user might have changed the settings or requested a
         // pause, or the maintenance window might have closed.
@@ -55,6 +61,16 @@ extension MaintenanceScheduler {
         if let waiting { try await discard(waiting, as: "\(entry.name) is due") }
         record.open?[entry.name]?.hasMoreParts = plan.hasMoreParts || startsOver && plan.usesNeededScript
         try await superviseRun(entry) { [actions] in try await actions.run(entry) }
+    }
+
+    /// Looks at the patches of all entries, because several entries can have the same playbook.
+    private func abortedPatch(
+        repeatedBy plan: MaintenancePlanSummary,
+        of entry: ScheduledMaintenance
+    ) async throws -> AbortedPatch? {
+        let patches = (record.abortedPatches ?? [:]).values.filter { $0.playbookDigest == plan.playbookDigest }
+        let pending = patches.contains { $0.updates != nil } ? try await actions.pendingUpdates(of: entry) : nil
+        return patches.filter { $0.isRepeated(by: pending) }.max { $0.run < $1.run }
     }
 
     private mutating func recordPlan(_ plan: MaintenancePlanSummary, of name: String) {

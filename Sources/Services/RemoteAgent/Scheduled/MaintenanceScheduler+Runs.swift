@@ -128,7 +128,10 @@ extension MaintenanceScheduler {
         actions.log("\(name): \(run.id) is given up, as \(reason)")
         // Remove the run from the window's saved state before the abort. Otherwise the scheduler would think that a
         // user aborted the run, and would skip the window.
-        if !run.isAborting { record.open?[name]?.run = nil }
+        if !run.isAborting {
+            record.open?[name]?.run = nil
+            record.replacedRun = run.id
+        }
         try await actions.save(record)
         try await actions.discard(run)
         let last = try await actions.lastRun()
@@ -146,6 +149,7 @@ extension MaintenanceScheduler {
         let text: LocalizableMessage =
             "nothing starts while the last run waits for a person: \(run.id): \(reason)\(run.outOfServiceSuffix); "
             + "continue it with `evenkeel resume\(option)`, or give it up with `evenkeel abort\(option)`"
+        requestForPerson = text
         let isPause = stop != .failure && (stop == .person || record.pause != nil)
         var names = Set(entries.filter(isDue).map(\.name))
         if let name = run.startSettings?.maintenance, !run.cordonedNodes.isEmpty || !isPause { names.insert(name) }
@@ -174,6 +178,7 @@ extension MaintenanceScheduler {
         guard let run, record.lastRun != known else { return }
         if run.isOver || known.map({ $0.sessionCount != run.sessionCount }) == true { record.wasRunning = nil }
         if record.mayHaveNodesOut == nil { record.retry = nil }
+        updateAbortedPatches(after: run)
         guard let name = run.startSettings?.maintenance else { return }
         let done = Set(run.doneNodes).subtracting(known?.doneNodes ?? [])
         record.maintainedNodes.set(done.union(record.maintainedNodes?[name] ?? []).sorted(), for: name)
@@ -190,6 +195,22 @@ extension MaintenanceScheduler {
         case .aborted where window.run == run.id || known == nil: endWindow(of: name, .skipped, "\(run.id) was aborted")
         case .stopped(.failure): endWindow(of: name, .failed, "\(run.id) has halted: \(run.reason)", isFinal: true)
         case .aborted, .running, .stopped: break
+        }
+    }
+
+    private mutating func updateAbortedPatches(after run: UnattendedRunSummary) {
+        let name = run.startSettings?.maintenance
+        if run.state == .aborted {
+            if let name, run.id != record.replacedRun, let patch = AbortedPatch(run) {
+                record.abortedPatches.set(patch, for: name)
+            }
+            return
+        }
+        if !run.isAborting { record.replacedRun = nil }
+        guard run.state == .finished, !run.doneNodes.isEmpty else { return }
+        // A person who runs the playbook by hand has decided that the patch is good.
+        record.abortedPatches = record.abortedPatches?.filter {
+            name == nil ? $0.value.playbookDigest != run.playbookDigest : $0.key != name
         }
     }
 }

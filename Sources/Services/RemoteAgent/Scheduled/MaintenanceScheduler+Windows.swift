@@ -133,6 +133,7 @@ extension MaintenanceScheduler {
             return endWindow(of: name, .failed, "\(done); \(first)\(more)")
         }
         record.open?[name]?.nodesLeft = []
+        record.abortedPatches?[name] = nil
         if window.nodesDone.isEmpty { return endWindow(of: name, .nothingNeeded, "all nodes are up to date") }
         endWindow(of: name, .done, done)
     }

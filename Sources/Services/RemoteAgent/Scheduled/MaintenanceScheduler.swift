@@ -1,6 +1,7 @@
 package import ClusterModel
 import Config
 import Execution
+package import Operations
 import Rollout
 package import Support
 
@@ -30,6 +31,10 @@ package struct MaintenanceScheduler: Sendable {
     package internal(set) var nextOpening: Instant?
     /// The reason why the scheduler's last poll could not do all maintenance that was due. Nil after a successful poll.
     package private(set) var failure: LocalizableMessage?
+    /// The last run at the last check, if it had not ended.
+    private var unfinishedRun: UnattendedRunSummary?
+    /// Set if only a person can continue that run.
+    var requestForPerson: LocalizableMessage?
 
     /// Creates the scheduler.
     ///
@@ -77,6 +82,34 @@ package struct MaintenanceScheduler: Sendable {
         return true
     }
 
+    /// Says what ``reconcile()`` has left undone, with the exit code for it. Nil if all work is done, or none was due.
+    ///
+    /// - Parameter start: when that call began. An earlier outcome counts only while its window is open.
+    package func unfinishedWork(since start: Instant) -> CommandError? {
+        if let failure { return CommandError(failure.description) }
+        let due = entries.first(where: isDue)
+        if let run = unfinishedRun, run.startSettings?.maintenance != nil || due != nil {
+            if let requestForPerson { return CommandError(requestForPerson.description, code: .halted) }
+            let reason = run.state == .running ? "it is still at work" : "\(run.reason)\(run.outOfServiceSuffix)"
+            return CommandError("\(run.id) is not finished: \(reason)", code: .incomplete)
+        }
+        if let due {
+            let problem = record.open?[due.name]?.problem?.description ?? "its last try has failed"
+            return CommandError("\(due.name): waits before it tries again: \(problem)")
+        }
+        let left = record.lastOutcomes.filter { outcome in
+            guard let entry = entries.first(where: { $0.name == outcome.maintenance }),
+                outcome.at >= start || entry.schedule.closingTime(after: time.now) == outcome.closing
+            else { return false }
+            // An abort also gives the outcome `skipped`, but unlike a pause or a day in `skip`, it leaves work behind.
+            return outcome.result.needsAttention
+                || outcome.result == .skipped && record.abortedPatches?[entry.name] != nil
+        }
+        if left.isEmpty { return nil }
+        let lines = left.map { "\($0.maintenance): \($0.result.text): \($0.text)" }
+        return CommandError(lines.joined(separator: "; "), code: .incomplete)
+    }
+
     // MARK: Reading
 
     /// Reads the scheduled maintenances, the last run and the clock, and updates the scheduler's state.
@@ -111,6 +144,7 @@ package struct MaintenanceScheduler: Sendable {
         }
         let run = last?.isOver == false && record.lastRun != record.discardedRun ? last : nil
         if let run, let name = run.startSettings?.maintenance { record.open?[name]?.run = run.id }
+        (unfinishedRun, requestForPerson) = (run, nil)
         try await recordPauseRequest(of: run)
         return run
     }

@@ -1,6 +1,7 @@
 package import ClusterModel
 package import Config
 package import Execution
+package import Planning
 package import Rollout
 
 /// One entry of the `maintenance` list in the settings, with the schedule of its maintenance windows.
@@ -61,6 +62,8 @@ package struct MaintenancePlanSummary: Hashable, Sendable {
     package var hasMoreParts = false
     /// True if the playbook's `needed` script decided which nodes need maintenance.
     package var usesNeededScript = false
+    /// The digest of the playbook and its inputs.
+    package var playbookDigest: String?
 
     package init(nodes: [String], blockingFindings: [LocalizableMessage]) {
         (self.nodes, self.blockingFindings) = (nodes, blockingFindings)
@@ -108,6 +111,8 @@ package protocol MaintenanceSchedulerDependencies: HookNotificationSender {
 
     /// Makes a plan for the nodes that need the maintenance, without those that an earlier run has finished.
     func plan(_ entry: ScheduledMaintenance, excluding finishedNodes: [String]) async throws -> MaintenancePlanSummary
+    /// Asks the nodes which updates they would get now. Nil if none has listed them.
+    func pendingUpdates(of entry: ScheduledMaintenance) async throws -> PlannedUpdates?
     /// Runs the latest plan in a child process, and waits for its exit.
     ///
     /// Cancellation stops the run safely. The journal then shows that the scheduler stopped it. After an error,

@@ -3,7 +3,7 @@ import Config
 package import Execution
 import Foundation
 import Operations
-import Planning
+package import Planning
 import Rollout
 import Support
 
@@ -78,7 +78,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
     package func lastRun() async throws -> UnattendedRunSummary? {
         guard let run = try await context.lastRun() else { return nil }
         var summary = run.summary
-        summary.isOnlyInCluster = !run.isLocal
+        (summary.isOnlyInCluster, summary.playbookDigest) = (!run.isLocal, run.playbook?.digest)
         if summary.startSettings == nil, !summary.isOver, let entry = try await entry(ofOlderRun: run) {
             summary.startSettings = RunStartSettings(maintenance: entry.name)
         }
@@ -182,13 +182,27 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         return PlaybookStoredInPlan(file: source.name, text: source.text, inputs: entry.entry.inputs)
     }
 
+    private func chosenPlaybook(of scheduled: ScheduledMaintenance) throws -> ChosenPlaybook {
+        let inputs = scheduled.entry.inputs.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
+        return try ChosenPlaybook(file: playbook(of: scheduled).file, inputs: inputs)
+    }
+
+    package func pendingUpdates(of scheduled: ScheduledMaintenance) async throws -> PlannedUpdates? {
+        try await context.operations.plan(
+            .maintenance(NodeSelection(selector: scheduled.entry.selector)),
+            context.settings(),
+            playbook: chosenPlaybook(of: scheduled),
+            checksMachines: true,
+            runOptions: program.clusterOptions
+        ).plan.updates
+    }
+
     package func plan(
         _ scheduled: ScheduledMaintenance,
         excluding finishedNodes: [String]
     ) async throws -> MaintenancePlanSummary {
         let entry = scheduled.entry
-        let inputs = entry.inputs.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-        let playbook = try ChosenPlaybook(file: playbook(of: scheduled).file, inputs: inputs)
+        let playbook = try chosenPlaybook(of: scheduled)
         if program.isInCluster, !playbook.hasNeededScript {
             throw UserError("\(entry.playbook) has no `needed`: write one, as a pod may forget which nodes are done")
         }
@@ -226,6 +240,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
             blockingFindings: texts
         )
         planned.blockedNodes = Set(plan.obstacles.compactMap(\.node)).sorted()
+        planned.playbookDigest = plan.playbook?.digest
         planned.upToDate = document.notes.upToDate ?? []
         planned.isUnknown = planned.nodes.isEmpty && !unknown.isEmpty
         if planned.isUnknown { planned.blockingFindings = Array(texts.prefix(1)) }

@@ -9,6 +9,7 @@ struct FakeJournaledRun {
     let entry: String
     /// The playbook revision that the run was planned with.
     let playbook: Int
+    var updates: PlannedUpdates?
     let outline: RunStateMachineConfiguration
     /// The start conditions of the run's last process.
     var terms = RunStartSettings()
@@ -53,7 +54,7 @@ struct FakeJournaledRun {
     mutating func summary(isAtWork: Bool) -> UnattendedRunSummary {
         if let lastSummary, lastSummary.isAtWork == isAtWork { return lastSummary.summary }
         var summary = UnattendedRunSummary(id: id, events, rollout, isRunning: isAtWork)
-        summary.isOnlyInCluster = !isLocal
+        (summary.isOnlyInCluster, summary.playbookDigest) = (!isLocal, "\(entry) \(playbook)")
         lastSummary = (isAtWork, summary)
         return summary
     }

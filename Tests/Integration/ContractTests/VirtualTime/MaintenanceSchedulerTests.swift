@@ -98,10 +98,9 @@ struct MaintenanceSchedulerTests {
     // MARK: Failures and people
 
     @Test func `a bad patch stops after its canary, and nothing starts until a person has aborted the run`() {
-        let site = MaintenanceScenario([(.zero, .begin(.badPatch)), (.days(1), .end(.badPatch)), (.days(9), .abort)])
-            .play(
-                weeks: 3
-            )
+        let site = MaintenanceScenario([
+            (.zero, .begin(.badPatch)), (.days(1), .end(.badPatch)), (.days(9), .abort), (.days(10), .patch()),
+        ]).play(weeks: 3)
         #expect(site.results == [.failed, .failed, .done] && site.patched == nodes)
         #expect(site.blockedNoticeCount("the patch is bad; out of service: node-a") == 2)
     }
@@ -158,9 +157,19 @@ struct MaintenanceSchedulerTests {
         )
     }
 
-    @Test func `an abort ends its window, and the next one starts anew`() {
-        let site = MaintenanceScenario([(.minutes(1), .pause), (.minutes(10), .abort)]).play(weeks: 2)
-        #expect(site.results == [.partlyDone, .done] && site.outcomes[0].text.description.hasSuffix("was aborted"))
+    @Test(arguments: [SimulatedIncident.patch(), .edit { $0.playbook += 1 }], [false, true])
+    func `an abort ends its window, and its patch waits until the updates or the playbook change`(
+        change: SimulatedIncident,
+        isPod: Bool
+    ) {
+        let site = MaintenanceScenario([
+            (.minutes(1), .pause), (.minutes(10), .abort), (.days(1), .restart(.killed, asNewPod: true)),
+            (.days(8), change),
+        ]) { $0.traits.isPod = isPod }.play(weeks: 3)
+        #expect(
+            site.results == [.partlyDone, .failed, .done] && site.outcomes[0].text.description.hasSuffix("was aborted")
+        )
+        #expect(site.outcomes[1].nodesDone == 0 && site.blockedNoticeCount("nor the updates have changed") == 1)
     }
 
     @Test(arguments: [(true, 5), (false, 1)])

@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import Planning
 import RemoteAgent
 import Rollout
 import Simulation
@@ -150,6 +151,10 @@ final class SimulatedMaintenanceActions: MaintenanceSchedulerDependencies, WallC
         return plan
     }
 
+    func pendingUpdates(of entry: ScheduledMaintenance) async throws -> PlannedUpdates? {
+        try call { $0.pendingUpdates(of: entry.entry.name) }
+    }
+
     func run(_ entry: ScheduledMaintenance) async throws { try await run(entry, terms: Self.terms(of: entry)) }
 
     func run(_ entry: ScheduledMaintenance, terms: RunStartSettings) async throws {
@@ -223,7 +228,7 @@ extension SimulatedMaintenanceEnvironment {
         try requireAPI()
         let chosen = entry.choosesNothing ? [] : Self.nodes.filter { !served.contains($0) }
         var plan = MaintenancePlanSummary(nodes: [], blockingFindings: [])
-        plan.usesNeededScript = traits.asksNodes
+        (plan.usesNeededScript, plan.playbookDigest) = (traits.asksNodes, "\(entry.name) \(entry.playbook)")
         for node in chosen {
             if has(.keyRefused) || has(.mirrorAway) && node == Self.faultyNode {
                 plan.blockingFindings.append(

@@ -1,5 +1,6 @@
 import ClusterModel
 import Execution
+import Planning
 import Rollout
 import Support
 
@@ -34,6 +35,8 @@ extension SimulatedMaintenanceEnvironment {
                 throw UserError("\(run.id) is not over")
             }
             run = FakeJournaledRun(id: "run-\(now.milliseconds / 1000)", of: entry, nodes: nodes, traits)
+            let updates = pendingUpdates(of: entry.name)
+            run?.updates = updates
         case .resume: events = [.resumed]
         case .abort: events = [.aborting(by: "ana")]
         }
@@ -52,13 +55,14 @@ extension SimulatedMaintenanceEnvironment {
         let worker = checker.noteStart(for: run.entry, in: launch.window, isByService: launch.isByService)
         process = FakeRunProcess(rollout: rollout, worker: worker, clockOffset: start.since(now))
         var hand = RunStartOrResumeRecord(user: "ana", process: 1, release: "", plan: "", steps: [])
-        hand.conditions = launch.terms
+        (hand.conditions, hand.changes) = (launch.terms, PlannedChanges(kinds: [:], updates: run.updates))
         let cluster = Cluster(nodes: Self.nodes.map(node), pods: [], workloads: [], budgets: [])
         feed(([.sessionStarted(by: hand)] + events).map(RunStateMachine.Input.recorded) + [.observed(cluster)])
     }
 
     mutating func resumeOrAbortManually(aborts: Bool) {
         guard let run, !run.isOver else { return }
+        if aborts { abortedRuns[run.entry] = run }
         let launch = ProcessLaunch(
             aim: aborts ? .abort : .resume,
             terms: run.terms,

@@ -56,6 +56,8 @@ struct SimulatedMaintenanceEnvironment {
     private(set) var faults: Set<EnvironmentFault> = []
     /// The nodes that need maintenance, by entry.
     var needs: [String: Set<String>] = [:]
+    /// How many patches were published, by entry. Each is a new version of one package.
+    private var patchCounts: [String: Int] = [:]
     var cordoned: Set<String> = []
     var run: FakeJournaledRun?
     var process: FakeRunProcess?
@@ -63,6 +65,8 @@ struct SimulatedMaintenanceEnvironment {
     var folderRecord: UnattendedMaintenanceState?
     var clusterRecord: UnattendedMaintenanceState?
     var pauseRequest: String?
+    /// The last run of each entry that a person has aborted.
+    var abortedRuns: [String: FakeJournaledRun] = [:]
     /// The notifications that the hook has received.
     var notices: [PendingHookNotification] = []
     /// The nodes that were patched, in order.
@@ -101,6 +105,11 @@ struct SimulatedMaintenanceEnvironment {
 
     func has(_ fault: EnvironmentFault) -> Bool { faults.contains(fault) }
 
+    func pendingUpdates(of entry: String) -> PlannedUpdates? {
+        let update = PackageUpdate(entry, from: nil, to: "\(patchCounts[entry] ?? 0)")
+        return PlannedUpdates(byNode: Dictionary(uniqueKeysWithValues: Self.nodes.map { ($0, [update]) }))
+    }
+
     mutating func write(_ line: @autoclosure () -> String) {
         guard debugLog != nil else { return }
         let text = "\(wall) \(line())"
@@ -114,9 +123,16 @@ struct SimulatedMaintenanceEnvironment {
         }
     }
 
+    /// True if the entry's next run would install what a person has aborted.
+    func hasAbortedPatch(_ entry: SimulatedMaintenanceEntry) -> Bool {
+        abortedRuns[entry.name].map { $0.playbook == entry.playbook && $0.updates == pendingUpdates(of: entry.name) }
+            ?? false
+    }
+
     mutating func advance(to moment: Instant) {
         guard moment > now else { return }
         let isServed = service.isUp && service.end == nil
+        if entries.contains(where: hasAbortedPatch) { checker.noteDisturbance() }
         checker.pass(to: moment, troubles: faults, isServed: isServed, isAtWork: process != nil)
         now = moment
         if let timer = process?.nextTimer, timer <= now { continueProcess() }
@@ -134,6 +150,7 @@ struct SimulatedMaintenanceEnvironment {
             return schedule(source?.week(from: wall, entries) ?? [])
         case .patch(let name):
             needs[name] = Set(Self.nodes)
+            patchCounts[name, default: 0] += 1
             return checker.notePatch(of: name, for: Self.nodes)
         case .visit(let aborts):
             guard checker.isStopped || process == nil && !cordoned.isEmpty else { return }
