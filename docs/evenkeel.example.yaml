@@ -147,9 +147,9 @@ orders:                           # for `evenkeel agent`, at a closed site
   branch: orders                  # with a repository: the branch that has the orders
   reports:                        # a folder for reports, a branch of the same repository, or a URL that accepts files by PUT
   signers:                        # a file that lists who may sign, as in ssh-keygen(1)
-  allowPrograms: true             # false: no order may replace the agent's program
+  allowPrograms: false            # true: an order may replace the agent's program
   allowNodeCommands: true         # false: the run of an order uses neither nodeCommands nor resetCommand
-  uploadFolders:                  # the folders of this site from which orders may upload; default: all
+  uploadFolders:                  # the folders of this site from which orders may upload; default: none
   allowedFiles:                   # secrets or keys of this site that orders may upload; default: none
   silentAfter: 2h                 # after this time without a report, the desk counts the site as silent
   sendLogs: false                 # true: the log of a failed node leaves the site, with secrets masked
@@ -157,7 +157,7 @@ orders:                           # for `evenkeel agent`, at a closed site
   sendReports: false              # true: the report and the evidence of each month leave the site
   timeZone:                       # of those months; default: that of this computer
   approvals: 1                    # how many of them must have signed
-  key:                            # the SSH key that signs the reports; default: none
+  key:                            # the SSH key that signs the reports; default: one that the agent generates
   every: 5m
 
 maintenance:                      # for `evenkeel maintain`

@@ -30,6 +30,9 @@ extension WorkOrder {
             recipients.count == 1 ? (recipients[0].cluster, versionForOneSite) : ("", Self.versionWithSealedSites)
     }
 
+    /// True for a stop that was made from the folder of all sites, and names no order.
+    package var isStopOfAllSites: Bool { action.isStopOrder && isForGroup == true && sites?.first?.targetOrder == nil }
+
     package var stageCount: Int { stages ?? sites?.map(\.stage).max() ?? 1 }
 
     /// The site of an order that `resolved(at:cluster:)` has returned.

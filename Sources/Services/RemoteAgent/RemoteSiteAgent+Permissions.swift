@@ -12,7 +12,9 @@ extension RemoteSiteAgent {
     /// An unreadable plan passes, because it might need the attached Evenkeel version. `evenkeel run` checks the plan
     /// again.
     func requirePermissions(for order: WorkOrder) throws {
-        if order.newProgram != nil, try !maintenance.settings().remoteAgent.allowsPrograms {
+        // The program that a run has brought along checks that order again.
+        let isInstalled = order.action == .run && order.program.map(program.isInUse) == true
+        if order.newProgram != nil, !isInstalled, try !maintenance.settings().remoteAgent.allowsPrograms {
             throw WorkOrderRejectedError(SiteLimits.programRefusal, isTemporary: true)
         }
         if order.action == .run { try requirePermission(for: order.runPlaybook) }

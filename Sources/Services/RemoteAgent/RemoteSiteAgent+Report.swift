@@ -54,8 +54,21 @@ extension RemoteSiteAgent {
 
     func signed(_ report: some Encodable) async throws -> SignedDocument {
         let text = try SignedDocument(report)
-        guard let key = settings.reportSigningKey else { return text }
-        return try await WorkOrderSignatures.sign(text, as: .report, with: key)
+        if let key = settings.reportSigningKey {
+            return try await WorkOrderSignatures.sign(text, as: .report, with: key)
+        }
+        let file = "\(folder)/report.key"
+        let isNew = try GeneratedKey.createIfMissing(file)
+        guard let key = GeneratedKey(file: file) else {
+            // An unsigned report tells the desk more than none, and the desk notices if it has pinned a key.
+            note("evenkeel: \(file): cannot sign the report: restore this file, or set `orders.key`")
+            return text
+        }
+        let signed = try key.signing(text, as: .report)
+        if isNew, let fingerprint = await WorkOrderSignatures.key(signingReport: signed) {
+            note("evenkeel: signs its reports with the new key \(fingerprint)")
+        }
+        return signed
     }
 
     private func isRepetition(_ digests: LastAgentReportHashes, of last: LastAgentReportHashes?) -> Bool {

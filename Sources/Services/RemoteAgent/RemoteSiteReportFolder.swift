@@ -4,9 +4,9 @@ import Support
 
 /// Loads site reports from a folder, in which each is stored as `SITE/NUMBER.json`.
 package struct RemoteSiteReportFolder {
-    /// The loaded reports, unsorted. If signatures are checked, each report here is signed with its site's key.
+    /// The reports that ``SiteKeys`` believes, unsorted.
     package private(set) var reports: [RemoteSiteReport] = []
-    /// For each site whose last report lacks a valid signature: the path of that report.
+    /// For each site whose last report is not believed: why, and what to do.
     package private(set) var unsigned: [String: String] = [:]
 
     /// For each site: the path of a damaged file that may be its last report.
@@ -16,18 +16,25 @@ package struct RemoteSiteReportFolder {
     static let snapshotSuffix = "-snapshot.json.gz"
 
     /// Loads the reports of one site (a remote location with an Evenkeel agent). The folder has the site's name.
-    ///
-    /// - Parameter signers: an `allowed_signers` file with each site's key under the site's name. With nil, signatures
-    ///   are not checked.
-    package init(ofSiteIn folder: String, signers: String?, now: Instant) async throws {
-        try await add(folder, signers: signers, now: now)
+    package init(ofSiteIn folder: String, keys: inout SiteKeys, now: Instant) async throws {
+        try await add(folder, keys: &keys, now: now)
     }
 
     /// Loads the reports of all sites. Each site has its own subfolder.
-    package init(ofSitesIn folder: String, signers: String?, now: Instant) async throws {
+    package init(ofSitesIn folder: String, keys: inout SiteKeys, now: Instant) async throws {
         let paths = Self.paths(in: folder)
-        for path in paths { try await add(path, signers: signers, now: now, besides: Set(paths.map(Self.name))) }
+        for path in paths { try await add(path, keys: &keys, now: now, besides: Set(paths.map(Self.name))) }
     }
+
+    /// True if the folder is that of one site, and not that of all sites.
+    package static func hasReports(in folder: String) -> Bool {
+        paths(in: folder).contains {
+            $0.hasSuffix(".json") && contents(of: $0, limit: maxReportBytes).flatMap(report) != nil
+        }
+    }
+
+    /// All sites that have sent something, also if it is damaged or not believed. Sorted.
+    package var siteNames: [String] { Set(reports.map(\.site)).union(unsigned.keys).union(damaged.keys).sorted() }
 
     package func statuses(now: Instant) -> [RemoteSiteStatus] {
         RemoteSiteStatus.all(reports, unsigned: Set(unsigned.keys), damaged: damaged, now: now)
@@ -79,25 +86,24 @@ package struct RemoteSiteReportFolder {
         return keyed.sorted { $0.key < $1.key }.map(\.report)
     }
 
-    private static func paths(in folder: String) -> [String] {
+    static func paths(in folder: String) -> [String] {
         (tryOrLog { try FileManager.default.contentsOfDirectory(atPath: folder) } ?? []).sorted().map {
             "\(folder)/\($0)"
         }
     }
 
-    /// Loads the reports in the folder of one site (a remote location with an agent). Skips unsigned reports, such as
-    /// those from before the site had a signing key.
+    /// Loads the reports in the folder of one site (a remote location with an agent). Skips reports without the site's
+    /// signature, such as those from before it had its key.
     ///
     /// - Parameter folders: the names of all sites' folders. A site must not report under the name of another one.
     private mutating func add(
         _ folder: String,
-        signers: String?,
+        keys: inout SiteKeys,
         now: Instant,
         besides folders: Set<String> = []
     ) async throws {
         let site = Self.name(of: folder)
-        var all: [RemoteSiteReport] = []
-        var untrustedPaths: [RemoteSiteReport: String] = [:]
+        var all: [(report: RemoteSiteReport, text: SignedDocument, path: String)] = []
         var unreadable: (number: Int, path: String)?
         for path in Self.paths(in: folder) where path.hasSuffix(".json") {
             let file = Self.contents(of: path, limit: Self.maxReportBytes)
@@ -106,18 +112,20 @@ package struct RemoteSiteReportFolder {
                 if let number = Int(Self.name(of: path).dropLast(".json".count)) { unreadable = (number, path) }
                 continue
             }
-            var isTrusted = true
-            if let signers {
-                // Trust a report only if it is signed by the site that it describes. One site must not be able to sign
-                // reports for another site.
-                let names = try await WorkOrderSignatures.signers(of: text, as: .report, allowed: signers)
-                isTrusted = report.site == site && names.contains(site)
-            }
-            if isTrusted { reports.append(report) } else { untrustedPaths[report] = path }
-            all.append(report)
+            all.append((report, text, path))
         }
-        let last = Self.sortedByTime(all, now: now).last
-        unsigned[site] = last.flatMap { untrustedPaths[$0] }
+        let last = Self.sortedByTime(all.map(\.report), now: now).last
+        let lastFile = all.last { $0.report == last }
+        if let lastFile { try await keys.learn(from: lastFile.text, of: lastFile.report.site, in: folder) }
+        for (report, text, path) in all {
+            // With a list of signers, a folder counts only for the site whose name it has.
+            let owner = keys.hasSignerList ? site : report.site
+            if report.site == owner, try await keys.hasSigned(text, site: owner) {
+                reports.append(report)
+            } else if path == lastFile?.path {
+                unsigned[owner] = await keys.refusal(of: text, at: path, site: owner)
+            }
+        }
         if let unreadable, unreadable.number >= last?.number ?? 0 { damaged[last?.site ?? site] = unreadable.path }
     }
 
@@ -145,10 +153,7 @@ package struct RemoteSiteReportFolder {
     /// - Throws: `UserError` if such a signature is missing.
     package func requireSignatures() throws {
         if unsigned.isEmpty { return }
-        let lines = unsigned.sorted { $0.key < $1.key }.map { "\($0.value) is not signed by \($0.key)" }
-        throw UserError(
-            "\(lines.joined(separator: "; ")): set `orders.key` at the site, and list its public key under the site's name"
-        )
+        throw UserError(unsigned.values.sorted().joined(separator: "; "))
     }
 }
 

@@ -5,18 +5,14 @@ import Foundation
 /// What a site forbids its orders. Its reports say so, so that `order make` can refuse such an order before the trip.
 package struct SiteLimits: Hashable, Sendable, Codable {
     private var allowsPrograms: Bool
-    /// The folders and files from which orders may upload. Nil for all.
+    /// The folders and files from which orders may upload. Nil for all, which only an older agent reports.
     private var uploadPaths: [String]?
 
     static let programRefusal: LocalizableMessage =
-        "brings a new program, and the site has `orders.allowPrograms: false`: install it there"
+        "brings a new program, and the site lacks `orders.allowPrograms: true`: install it there"
 
-    /// Nil for a site that has set no limit.
-    init?(_ settings: RemoteAgentSettings) {
-        if settings.allowsPrograms, settings.uploadFolders == nil { return nil }
-        (allowsPrograms, uploadPaths) = (
-            settings.allowsPrograms, settings.uploadFolders.map { $0 + settings.allowedFiles }
-        )
+    init(_ settings: RemoteAgentSettings) {
+        (allowsPrograms, uploadPaths) = (settings.allowsPrograms, settings.uploadFolders + settings.allowedFiles)
     }
 
     package func refusal(of order: WorkOrder) throws -> LocalizableMessage? {

@@ -80,7 +80,11 @@ package struct WorkOrderFile {
 
     /// The name of the order's file at this site. The digest keeps apart orders whose files had the same name.
     func fileName(at site: String) -> String {
-        "\(order.action.rawValue)-\(digest(at: site).prefix(10))" + (order.allFiles.isEmpty ? ".order" : ".bundle")
+        Self.fileStem(of: order.action, digest: digest(at: site)) + (order.allFiles.isEmpty ? ".order" : ".bundle")
+    }
+
+    static func fileStem(of action: WorkOrder.Action, digest: String) -> String {
+        "\(action.rawValue)-\(digest.prefix(10))"
     }
 
     package mutating func sign(with key: String) async throws {

@@ -55,22 +55,38 @@ package enum WorkOrderSignatures {
 
     /// The fingerprints of the keys whose signatures match the text of an order. They need not be allowed signers.
     static func keys(signing text: SignedDocument) async -> Set<String> {
-        let purpose = SignatureNamespace.order.rawValue
         var keys: Set<String> = []
         for signature in text.signatures {
             guard let key = SSHSignature.fingerprint(armour: signature) else { continue }
-            var matches = SSHSignature(armour: signature)?.isValid(for: text.payload, as: purpose)
-            if matches == nil {
-                matches = await tryOrLog {
-                    try await withFile(of: signature) {
-                        try await run(["-Y", "check-novalidate", "-n", purpose, "-s", $0], text.payload).isDone
-                    }
-                }
-            }
             // Without `ssh-keygen`, only the site can check the other types of keys.
-            if matches != false { keys.insert(key) }
+            if await matches(signature, text, as: .order) != false { keys.insert(key) }
         }
         return keys
+    }
+
+    /// The fingerprint of the key that has signed a site's report. Nil unless it has exactly one signature, as the agent
+    /// writes it, and that signature is known to match.
+    static func key(signingReport text: SignedDocument) async -> String? {
+        guard text.signatures.count == 1, await matches(text.signatures[0], text, as: .report) == true else {
+            return nil
+        }
+        return SSHSignature.fingerprint(armour: text.signatures[0])
+    }
+
+    /// Nil if the type of the key needs `ssh-keygen`, and that cannot be started.
+    private static func matches(
+        _ signature: String,
+        _ text: SignedDocument,
+        as purpose: SignatureNamespace
+    ) async -> Bool? {
+        if let parsed = SSHSignature(armour: signature) {
+            return parsed.isValid(for: text.payload, as: purpose.rawValue)
+        }
+        return await tryOrLog {
+            try await withFile(of: signature) {
+                try await run(["-Y", "check-novalidate", "-n", purpose.rawValue, "-s", $0], text.payload).isDone
+            }
+        }
     }
 
     /// A hint for the error message when a document has no signature from an allowed signer. The hint lists the

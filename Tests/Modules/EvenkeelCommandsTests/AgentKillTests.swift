@@ -44,7 +44,7 @@ extension UnattendedTests {
         @Test(arguments: TestThoroughness.cases(3, among: Array(stride(from: 3, through: 60, by: 3))))
         func `an agent that is killed during its self-update completes the update afterwards`(effect: Int) async throws
         {
-            try await SSHClusterFixture.takingOrders { site in
+            try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
                 try site.writeProgram()
                 try await site.orderSelfUpdate()
                 _ = try await Self.poll(site, killedBefore: effect)

@@ -8,7 +8,7 @@ extension UnattendedTests {
         private func starts(_ site: SSHClusterFixture) -> [String] { site.scratch.lines("next.log") }
 
         @Test func `a new program that reports back replaces the agent and continues with its orders`() async throws {
-            try await SSHClusterFixture.takingOrders { site in
+            try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
                 try await site.plan()
                 try site.writeProgram()
                 try await site.orderSelfUpdate()
@@ -23,7 +23,7 @@ extension UnattendedTests {
 
         @Test(arguments: [true, false])
         func `a run order with a new program is executed by that program or not at all`(isGood: Bool) async throws {
-            try await SSHClusterFixture.takingOrders { site in
+            try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
                 try await site.plan()
                 try isGood ? site.writeProgram() : site.writeProgram("exit 3")
                 try await site.order("1.order", "plan.json --program next")
@@ -43,7 +43,7 @@ extension UnattendedTests {
             (#"case $1 in agent) sleep 600;; esac; exec "$PROGRAM" "$@""#, "did not report within 2 s"),
         ])
         func `the old program stays where the new one does not report`(body: String, reason: String) async throws {
-            try await SSHClusterFixture.takingOrders { site in
+            try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
                 try site.writeProgram(body)
                 try await site.orderSelfUpdate(within: "2s")
                 try await site.pollOnce().says(reason, "the old one stays")
@@ -55,7 +55,7 @@ extension UnattendedTests {
         }
 
         @Test func `the agent service continues as the new program, and stops on SIGTERM`() async throws {
-            try await SSHClusterFixture.takingOrders { site in
+            try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
                 try site.writeProgram()
                 try await site.orderSelfUpdate()
                 var begun = 0
@@ -69,7 +69,7 @@ extension UnattendedTests {
         }
 
         @Test func `a program that was modified in transit is never started`() async throws {
-            try await SSHClusterFixture.takingOrders { site in
+            try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
                 try site.writeProgram()
                 try await site.orderSelfUpdate()
                 try site.scratch.replace("exec", with: "EXEC", in: "orders/1.bundle")
@@ -79,7 +79,7 @@ extension UnattendedTests {
         }
 
         @Test func `a new program comes through a Git branch, too`() async throws {
-            try await SSHClusterFixture.takingOrders(from: "box.git") { site in
+            try await SSHClusterFixture.takingOrders(from: "box.git", allowsPrograms: true) { site in
                 try site.writeProgram()
                 try await site.order("1.order", "--action renew --program \(site.scratch.path("next"))")
                 try await site.run("bundle 1.order --output work/1.bundle")

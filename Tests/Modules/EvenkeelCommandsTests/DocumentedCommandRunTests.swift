@@ -37,7 +37,7 @@ import Testing
     private static let signing = """
         test -e signers || {
           printf 'kim namespaces="order@evenkeel" %s\n' "$(cut -d' ' -f1,2 .ssh/id_ed25519.pub)" > signers
-          echo 'orders: {site: customer-a, from: orders/customer-a, reports: reports, signers: signers, sendPlans: true, sendReports: true}' >> evenkeel.yaml
+          echo 'orders: {site: customer-a, from: orders/customer-a, reports: reports, signers: signers, allowPrograms: true, sendPlans: true, sendReports: true}' >> evenkeel.yaml
           mkdir -p orders
         }
         """
@@ -176,6 +176,9 @@ import Testing
         "+k0s.0": "",
         // The test has no terminal for the prompt.
         " --ask-sudo-password": "",
+        "--from-cluster --state-dir":
+            "--from-cluster --playbook-digest $(evenkeel plan show plan.json --scripts | sed -n 's/^Digest.*: //p') --state-dir",
+        "--accept-key busan": "--accept-key customer-a",
     ]
 
     /// A Prometheus response with one healthy sample.

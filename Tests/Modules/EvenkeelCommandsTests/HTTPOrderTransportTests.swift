@@ -30,7 +30,7 @@ extension UnattendedTests {
                 }
                 try await TestWebServer.serve(script) { web in
                     try site.scratch.write("", to: "web/in/orders.txt")
-                    try await site.takeOrders(from: "\(web.url)/in/", reports: "\(web.url)/out")
+                    try await site.takeOrders(from: "\(web.url)/in/", reports: "\(web.url)/out", allowsPrograms: true)
                     try await body(site, web)
                 }
             }

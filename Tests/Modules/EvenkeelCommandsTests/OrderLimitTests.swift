@@ -6,6 +6,12 @@ extension SSHClusterFixture {
         try scratch.replace("orders: {", with: "orders: {\(keys), ", in: "evenkeel.yaml")
     }
 
+    /// Lets orders upload from the working folder, and tells the desk.
+    fileprivate func allowUploads() async throws {
+        try limitOrders("uploadFolders: [.]")
+        try await pollOnce()
+    }
+
     /// Plans a playbook that uploads a file or a folder to `sent`.
     fileprivate func planUpload(_ source: String) async throws {
         let step = "{name: send, upload: {\(source), to: \(scratch.path("sent"))}}"
@@ -17,13 +23,15 @@ extension SSHClusterFixture {
 extension UnattendedTests {
     /// Tests the answers of "What an order can do" in `docs/security.md`. `OperatorStepPermissionTests` has one more.
     struct OrderLimitTests {
-        @Test func `a new program is shown first, and a site can forbid it, also at the desk`() async throws {
-            try await SSHClusterFixture.takingOrders { site in
+        @Test func `a new program is shown first, and is refused unless the site allows it, also at the desk`()
+            async throws
+        {
+            try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
                 try site.writeProgram()
                 try await site.orderSelfUpdate()
                 let shown = try await site.run("order show 1.order").output.split(separator: "\n")
                 #expect(shown[1].hasPrefix("IT REPLACES THE AGENT'S PROGRAM"))
-                try site.limitOrders("allowPrograms: false")
+                try site.scratch.replace(", allowPrograms: true", with: "", in: "evenkeel.yaml")
                 try await site.pollOnce().says("refused", "orders.allowPrograms")
                 #expect(!site.scratch.has("next.log"))
                 try await site.run(
@@ -39,6 +47,7 @@ extension UnattendedTests {
             try await SSHClusterFixture.takingOrders { site in
                 try site.scratch.write("TOKEN=wolves\n", to: "secrets", mode: 0o600)
                 try site.configure("secrets: secrets")
+                try await site.allowUploads()
                 try await site.planUpload("file: \(site.scratch.path("wanted"))")
                 try await site.order("orders/1.order")
                 try await site.run("order show orders/1.order").prints("It sends these files of the site")
@@ -58,6 +67,7 @@ extension UnattendedTests {
 
         @Test func `a key in a folder of a standing order is stopped when the run reads it`() async throws {
             try await SSHClusterFixture.takingOrders { site in
+                try await site.allowUploads()
                 try await site.shell("mkdir files; cp client_key files/a")
                 try await site.planUpload("folder: \(site.scratch.path("files"))")
                 try site.configure(#"windows: ["daily 00:00-24:00"]"#)
@@ -68,13 +78,15 @@ extension UnattendedTests {
             }
         }
 
-        @Test func `a site without upload folders takes only the files of a bundle`() async throws {
+        @Test func `by default, a site takes only the files of a bundle`() async throws {
             try await SSHClusterFixture.takingOrders { site in
-                try site.limitOrders("uploadFolders: []")
                 try site.scratch.write("plain\n", to: "a.conf")
                 try await site.planUpload("file: \(site.scratch.path("a.conf"))")
                 try await site.order("orders/1.order")
                 try await site.pollOnce().says("1.order: refused", "orders.uploadFolders")
+                try await site.planUpload("file: \(site.scratch.path("only-at-the-site"))")
+                try await site.run("order make plan.json --reports \(SSHClusterFixture.reports) -o x.order", exits: 1)
+                    .says("the site would refuse", "orders.uploadFolders")
                 try await site.planUpload("file: a.conf")
                 try await site.order("2.order", "plan.json --serial 2")
                 try await site.run("bundle 2.order --file orders/2.bundle")

@@ -21,7 +21,8 @@ struct StagedOrderTests {
 
     private func send(_ action: String, to site: SSHClusterFixture) async throws {
         try await site.order("all.order", "--action \(action)", for: "--reports reports")
-        try await site.run("order deliver all.order --reports reports --to out").prints("written for customer-a")
+        try await site.run("order deliver all.order --reports reports --to out", exits: action == "pause" ? 1 : 0)
+            .prints("written for customer-a")
         try await site.pollOnce().omits("refused")
         try await site.run("order deliver all.order --reports reports --to out").prints("confirmed by customer-a")
     }
@@ -132,6 +133,17 @@ struct StagedOrderTests {
             try await site.pollOnce()
             try await site.run(deliverStop).prints("confirmed by customer-a")
             #expect(site.maintainedNodes.isEmpty)
+        }
+    }
+
+    @Test func `a stop for all sites is not done while it lacks a site whose report was damaged`() async throws {
+        try await withOrder { site in
+            try site.scratch.write("{", to: "reports/customer-b/00000001.json")
+            try await site.order("stop.order", "--action abort", for: "--reports reports")
+            let deliverStop = "order deliver stop.order --reports reports --to out"
+            try await site.run(deliverStop, exits: 1)
+            try await site.pollOnce()
+            try await site.run(deliverStop, exits: 1).prints("confirmed by customer-a", "customer-b needs you")
         }
     }
 
@@ -251,6 +263,8 @@ struct StagedOrderTests {
                 ("customer-a", "customer-b", "did you mean customer-a"), ("[customer-a]", "[]", "has no stage"),
                 ("[customer-a]", "[customer-a, customer-a]", "named twice"),
                 ("count.yaml", "kubeadm-upgrade", "add `to`"),
+                ("[customer-a]", "[customer-a, b]\nwaive: [bare-pod]", "name the site of each waiver"),
+                ("stages", "deskKey: false\nstages", "deskKey"),
                 ("stages", "inputs: {NONE: a}\nstages", "NONE"), (Self.wanted, "", "is empty"),
             ]
             for (old, new, message) in mistakes {

@@ -19,6 +19,11 @@ struct DamagedReportTests {
         }
     }
 
+    private func reports(in many: String) async throws -> RemoteSiteReportFolder {
+        var keys = try SiteKeys(DeskFolder(many + "/desk"))
+        return try await RemoteSiteReportFolder(ofSitesIn: many + "/reports", keys: &keys, now: Self.now)
+    }
+
     private func edit(_ path: String, _ change: (String) -> String) throws {
         try change(String(contentsOfFile: path, encoding: .utf8)).write(toFile: path, atomically: true, encoding: .utf8)
     }
@@ -53,14 +58,14 @@ struct DamagedReportTests {
             try edit(many + "/reports/first/00000005.json") { String($0.prefix(512)) }
             try edit(many + "/reports/second/00000001.json") { _ in "" }
             try edit(many + "/reports/third/00000002.json") { $0.replacing("\"third\"", with: "\"second\"") }
-            let found = try await RemoteSiteReportFolder(ofSitesIn: many + "/reports", signers: nil, now: Self.now)
+            let found = try await reports(in: many)
             #expect(found.statuses(now: Self.now).map(\.doubts.count) == [1, 0, 1])
         }
     }
 
     @Test func `the stop of release 1.1 holds, also after its files are gone`() async throws {
         try await withCopy { many in
-            let statuses = try await RemoteSiteReportFolder(ofSitesIn: many + "/reports", signers: nil, now: Self.now)
+            let statuses = try await reports(in: many)
                 .statuses(now: Self.now)
             for _ in 1...2 {
                 var delivery = OrderDelivery(
@@ -84,7 +89,8 @@ struct DamagedReportTests {
     }
 
     private func writeMonth(in many: String) async throws -> String {
-        let report = try await MonthlySiteReport(of: "first", month: "2027-01", in: many + "/reports", signers: nil)
+        let keys = try SiteKeys(DeskFolder(many + "/desk"))
+        let report = try await MonthlySiteReport(of: "first", month: "2027-01", in: many + "/reports", keys: keys)
         _ = try report.write(to: many + "/month", language: .en)
         return try [".html", "-evidence.html", "-evidence.csv"].map {
             try String(contentsOfFile: many + "/month/first/2027-01" + $0, encoding: .utf8)

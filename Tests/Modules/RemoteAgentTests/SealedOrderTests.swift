@@ -59,8 +59,8 @@ struct SealedOrderTests {
     }
 
     @Test func `ssh-keygen accepts the signature of the desk key`() async throws {
-        let key = try #require(DeskKey(secret: Array(0..<32)))
-        let text = try key.signing(SignedDocument(payload: Data("start\n".utf8)))
+        let key = try #require(GeneratedKey(secret: Array(0..<32)))
+        let text = try key.signing(SignedDocument(payload: Data("start\n".utf8)), as: .stage)
         try await inFolder { folder in
             try "desk \(key.publicKey)\n".write(toFile: folder + "/signers", atomically: true, encoding: .utf8)
             #expect(

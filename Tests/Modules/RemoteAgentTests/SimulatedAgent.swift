@@ -95,6 +95,7 @@ struct SimulatedAgent {
             serial: state.serial
         )
         (report.stagedOrders, report.rules) = (state.stagedOrders.map(\.progress), SiteOrderRules(approvals: 1))
+        report.acceptedOrders = state.acceptedOrders ?? []
         return report
     }
 }

@@ -8,7 +8,7 @@ import Testing
 struct SimulatedDesk {
     private var record = DeskRecord()
     private var orders: [WorkOrderFile] = []
-    private let key = DeskKey(secret: Array(repeating: 7, count: 32))
+    private let key = GeneratedKey(secret: Array(repeating: 7, count: 32))
     private(set) var decision: StageDecision?
 
     private func file(_ order: WorkOrder, for sites: [OrderRecipient], at now: Instant) throws -> WorkOrderFile {
@@ -38,7 +38,7 @@ struct SimulatedDesk {
     {
         let order = try #require(orders.last)
         let known = record.begin(statuses, now: now)
-        let holds = record.remember(staged: order, isDryRun: isDryRun, now: now)
+        let holds = record.remember(staged: order, isRefused: false, now: now)
         let decision = StageDecision(order, statuses: known, isDryRun: isDryRun, record: &record, now: now)
         self.decision = decision
         let (name, contents) = (order.fileName(at: ""), order.text.fileContents)
@@ -71,7 +71,7 @@ struct SimulatedDesk {
 
     private func files(of signals: [StageSignal]) throws -> [SimulatedSites.File] {
         try signals.map {
-            let text = try #require(key).signing(SignedDocument($0))
+            let text = try #require(key).signing(SignedDocument($0), as: .stage)
             return .init(site: $0.site, name: StageSignal.fileName(for: $0.order), contents: text.fileContents)
         }
     }

@@ -136,6 +136,29 @@ struct StageRuleTests {
         #expect(world.startCounts == [1, stop == .pause ? 1 : 0])
     }
 
+    @Test func `a stop holds at each site until that site has confirmed the resume`() throws {
+        var world = try SimulatedSites(stages: [2])
+        for index in world.sites.indices { world.sites[index].isWindowOpen = false }
+        try world.pass(hours: 1)
+        try world.send(.pause, reaching: [])
+        try world.send(.resume, reaching: [])
+        for index in world.sites.indices { world.sites[index].isWindowOpen = true }
+        try world.pass(hours: 3)
+        #expect(world.startCounts == [0, 0] && world.desk.decision?.hold == "an order has paused it")
+        try world.send(.resume, reaching: [1])
+        try world.pass(hours: 3)
+        #expect(world.startCounts == [0, 1])
+        #expect(world.desk.decision?.sites[0].reasons.last?.description.hasSuffix("confirmed the `resume`") == true)
+    }
+
+    @Test func `the dry run of a newer order cancels the one that waits for its window`() throws {
+        var world = try waitingForWindow()
+        try world.makeOrder()
+        (world.isDryRun, world.sites[1].isWindowOpen) = (true, true)
+        try world.pass(hours: 3)
+        #expect(world.sites[1].agent.state.stagedOrders.map(\.progress.state) == [.cancelled, .ready])
+    }
+
     @Test func `a site that falls silent with a permission holds its own stage, also before it has reported its run`()
         throws
     {

@@ -16,7 +16,9 @@ struct DeliveryScreen {
     ]
 
     /// Shows an order without stages.
-    init(_ file: WorkOrderFile, _ receipts: [OrderReceipt]) {
+    ///
+    /// - Parameter sites: the names of all sites in the folder of reports.
+    init(_ file: WorkOrderFile, _ receipts: [OrderReceipt], sites: [String]) {
         var (written, confirmed, refusals) = ([String](), [String](), [String]())
         for receipt in receipts {
             switch receipt.state {
@@ -28,15 +30,18 @@ struct DeliveryScreen {
                 refusals.append("\(receipt.site) needs you: it would refuse the order: \(reason)")
             }
         }
+        if file.order.isStopOfAllSites {
+            for site in sites where !receipts.contains(where: { $0.site == site }) {
+                refusals.append("\(site) needs you: the stop does not name it: make the stop again, from a good report")
+            }
+        }
         if !confirmed.isEmpty { add("\(file.path): confirmed by \(confirmed.joined(separator: ", "))") }
         if !written.isEmpty {
             add("\(file.path): written for \(written.joined(separator: ", ")), and not confirmed yet.")
             add("Repeat this command when new reports have arrived.")
         }
         for line in refusals { add(line) }
-        // Scripts of release 1.1 carry a stop to the sites only after exit code 0. They name no order.
-        let awaitsConfirmation = file.order.action.isStopOrder && file.order.sites?.first?.targetOrder != nil
-        needsAttention = !refusals.isEmpty || awaitsConfirmation && !written.isEmpty
+        needsAttention = !refusals.isEmpty || file.order.action.isStopOrder && !written.isEmpty
     }
 
     /// Shows an order with stages.

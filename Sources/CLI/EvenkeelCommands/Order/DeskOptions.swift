@@ -1,13 +1,15 @@
 import ArgumentParser
+import ClusterModel
+import Operations
 import RemoteAgent
 import Storage
 
-/// The option that `order make` and `order deliver` share.
+/// The option of all commands that read the reports of sites.
 struct DeskOptions: ParsableArguments {
     @Option(
         name: .customLong("state-dir"),
         help: ArgumentHelp(
-            "The folder with the desk's key and its record of deliveries; by default `evenkeel-desk` in the user's state folder.",
+            "The folder with the desk's key, the pinned keys of the sites and the record of deliveries; by default `evenkeel-desk` in the user's state folder.",
             valueName: "folder"
         ),
         completion: .directory
@@ -15,4 +17,23 @@ struct DeskOptions: ParsableArguments {
     var state: String?
 
     var folder: DeskFolder { DeskFolder(state ?? StateFolder.desk) }
+
+    /// Reads the reports of all sites, or with `isOneSite` the folder of one, and pins the keys of new sites.
+    func reports(
+        in path: String,
+        isOneSite: Bool = false,
+        signers: String?,
+        now: Instant
+    ) async throws -> RemoteSiteReportFolder {
+        var keys = try SiteKeys(folder, signers: signers)
+        let found =
+            isOneSite
+            ? try await RemoteSiteReportFolder(ofSiteIn: path, keys: &keys, now: now)
+            : try await RemoteSiteReportFolder(ofSitesIn: path, keys: &keys, now: now)
+        // A stop must be delivered also with a full disk. The stored pins still hold.
+        do { try keys.save() } catch {
+            Console.printNote("evenkeel: the desk cannot pin the keys of new sites: \(error)")
+        }
+        return found
+    }
 }

@@ -13,16 +13,17 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
         discussion: """
             A stage may start when all sites before it are done, have stayed healthy for the order's wait, and still \
             report. A site that may have begun, and is not known to be well, holds all others. Repeat the command \
-            until all sites are done, for example every ten minutes from a timer.
+            until all sites are done, for example every ten minutes from a timer. An order replaces the earlier ones at \
+            each of its sites that has not begun, also in a dry run.
 
               evenkeel order deliver up.order --reports reports --to orders --dry-run
               evenkeel order deliver up.order --reports reports --to orders
 
             An order without stages, such as a stop, goes to all its sites at once. Repeat the command to see which \
-            sites have confirmed it.
+            sites have confirmed it. After a `pause`, a site may start again only when it has confirmed the `resume`.
 
             Exit codes: 0 written, waiting or done; 1 failed, a site needs you or would refuse the order, or a site \
-            has not yet confirmed a stop that names its order; 64 wrong usage.
+            has not yet confirmed a stop; 64 wrong usage.
             """
     )
 
@@ -71,12 +72,12 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
                     code: .usage
                 )
             }
-            let found = try await RemoteSiteReportFolder(ofSitesIn: reports, signers: signers, now: now)
+            let found = try await desk.reports(in: reports, signers: signers, now: now)
             let statuses = found.statuses(now: now)
             var delivery = OrderDelivery(source, to: to, desk: desk.folder, now: now)
             let screen: DeliveryScreen
             if order.staged == nil {
-                screen = DeliveryScreen(source, try await delivery.deliverToAll(statuses))
+                screen = DeliveryScreen(source, try await delivery.deliverToAll(statuses), sites: found.siteNames)
             } else {
                 let decision = try await delivery.deliverNextStage(
                     statuses,
@@ -87,7 +88,8 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
             }
             Console.writeOutput(screen.text)
             warnAboutOlderAgents(of: order, among: statuses)
-            for problem in found.unreadableSites + delivery.writeErrors.withoutRepeats {
+            for problem in found.unsigned.values.sorted() + found.unreadableSites + delivery.writeErrors.withoutRepeats
+            {
                 Console.printNote("evenkeel: \(problem)")
             }
             if let problem = delivery.recordProblem {
@@ -120,7 +122,9 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
             if end > order.notAfter {
                 Console.printNote("evenkeel: warning: the order ends before that, at \(order.notAfter)")
             }
-            ends[parts[0]] = end
+            if ends.updateValue(end, forKey: parts[0]) ?? end != end {
+                throw CommandError("--postpone \(text): names \(parts[0]) a second time: keep one date", code: .usage)
+            }
         }
         return ends
     }

@@ -8,19 +8,20 @@ import Support
 extension WorkOrderMakeCommand {
     /// The last report of each site, if `--reports` names the folder of all sites. Otherwise it is empty.
     func reportsOfAllSites(at now: Instant) async throws -> [RemoteSiteReport] {
-        guard let site, try await RemoteSiteReportFolder(ofSiteIn: site, signers: nil, now: now).reports.isEmpty else {
-            return []
-        }
-        let found = try await RemoteSiteReportFolder(ofSitesIn: site, signers: signers, now: now)
-        try found.requireSignatures()
-        Self.warn(about: found)
-        return found.latestOfEachSite(now: now)
+        guard let site, !RemoteSiteReportFolder.hasReports(in: site) else { return [] }
+        return try await readReports(in: site, isOneSite: false, at: now).latestOfEachSite(now: now)
     }
 
-    static func warn(about reports: RemoteSiteReportFolder) {
-        for path in reports.damaged.values.sorted() {
-            Console.printNote("evenkeel: warning: \(path) is damaged, and is not used")
+    /// A report that is not believed refuses every order but a stop, which must still reach the other sites.
+    func readReports(in folder: String, isOneSite: Bool, at now: Instant) async throws -> RemoteSiteReportFolder {
+        let found = try await desk.reports(in: folder, isOneSite: isOneSite, signers: signers, now: now)
+        if !action.isStopOrder { try found.requireSignatures() }
+        for problem in found.unsigned.values.sorted()
+            + found.damaged.values.sorted().map({ "\($0) is damaged, and is not used" })
+        {
+            Console.printNote("evenkeel: warning: \(problem)")
         }
+        return found
     }
 
     /// Names the sites in the order: those of its stages, those of the order that it acts on, or else all that have reported.
@@ -63,7 +64,7 @@ extension WorkOrderMakeCommand {
             }
         }
         var work = try StagedWork(settings, file: file)
-        if settings.usesDeskKey { work.deskKey = try desk.folder.publicKey(orCreateFrom: Self.randomBytes()) }
+        work.deskKey = try desk.folder.publicKey()
         (order.staged, order.files) = (work, try attachments(work.uploads { Console.printNote("warning: \($0)") }))
         if valid == nil {
             order.notAfter = order.notAfter + (Self.defaultValidity + settings.wait) * (settings.stages.count - 1)
@@ -75,11 +76,6 @@ extension WorkOrderMakeCommand {
         }) where clones.count > 1 {
             Console.printNote(
                 "evenkeel: \(clones.joined(separator: ", ")) have one cluster ID: check that they are different clusters"
-            )
-        }
-        if sites.count > 1, !settings.waivers.isEmpty {
-            Console.printNote(
-                "evenkeel: warning: \(file): these waivers hold at all sites, and all can read them: write `waive: {SITE: [WAIVER]}`"
             )
         }
         return sites

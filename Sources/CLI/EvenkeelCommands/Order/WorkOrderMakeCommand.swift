@@ -32,7 +32,8 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
               evenkeel order make plan.json --reports reports/customer-a --file 42.order
 
             The order names the SHA-256 digest of each file that the playbook uploads to the nodes. `evenkeel bundle` \
-            packs the order with these files. `--action renew` replaces the program of the agent:
+            packs the order with these files. `--action renew` replaces the program of the agent, if the site has \
+            `orders.allowPrograms: true`:
 
               evenkeel order make --action renew --program dist/evenkeel \\
                 --reports reports/customer-a --file 44.order
@@ -104,7 +105,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     @Option(help: "With --program: how soon the new binary must send a report, for example 10m.")
     var reportWithin: String?
 
-    @Option(help: "The reason for the order, shown to the people at the site.")
+    @Option(help: "The reason for the order, shown to the people at each of its sites.")
     var note: String?
 
     @Option(name: [.customLong("file"), .customShort("o")], help: "The file to write.")
@@ -260,10 +261,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             if signers != nil { throw CommandError("--signers: needs --reports", code: .usage) }
             return nil
         }
-        let found = try await RemoteSiteReportFolder(ofSiteIn: site, signers: signers, now: now)
-        try found.requireSignatures()
-        Self.warn(about: found)
-        guard let report = found.latest(now: now) else {
+        guard let report = try await readReports(in: site, isOneSite: true, at: now).latest(now: now) else {
             throw CommandError("\(site): has no report of a site: give --cluster-id and --serial")
         }
         return report

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Availability
 import ClusterModel
+import Config
 import Foundation
 import Operations
 import RemoteAgent
@@ -19,7 +20,12 @@ struct SitesCommand: AsyncParsableCommand {
             A site needs attention if it is silent, if an objective is missed or has no data, if its run waits for a person, if its last \
             window has failed, or if it has refused an order.
 
-            Exit codes: 0 shown, 1 no reports, or with --signers a last report that its site has not signed; \
+            The desk pins the key of each site's first signed report, and from then on believes only that key. If a site \
+            confirms that it has a new one:
+
+              evenkeel sites reports --accept-key customer-a
+
+            Exit codes: 0 shown, 1 no reports, or a last report that is not signed with its site's key; \
             with --month, a site whose report is missing.
             """
     )
@@ -39,6 +45,15 @@ struct SitesCommand: AsyncParsableCommand {
     )
     var signers: String?
 
+    @Option(
+        name: .customLong("accept-key"),
+        help: ArgumentHelp(
+            "Pin the key of this site's last report, in place of the earlier one. May be given several times.",
+            valueName: "site"
+        )
+    )
+    var acceptedSites: [String] = []
+
     @Option(help: "Write each site's report and evidence of this month instead: 2026-11. Needs --save.")
     var month: String?
 
@@ -49,7 +64,12 @@ struct SitesCommand: AsyncParsableCommand {
     @Option(help: .hidden)
     var onlySite: String?
 
+    @OptionGroup var desk: DeskOptions
+
     func validate() throws {
+        if signers != nil, !acceptedSites.isEmpty {
+            throw ValidationError("--accept-key: has no effect with --signers: list the new key in that file")
+        }
         if (month == nil) != (save == nil) { throw ValidationError("--month and --save go together") }
         guard let month else { return }
         if output == .json { throw ValidationError("--month writes pages and CSV: remove --output") }
@@ -64,7 +84,8 @@ struct SitesCommand: AsyncParsableCommand {
             if let month, let save, let onlySite {
                 return try await writeReport(of: onlySite, month: month, to: save, now: now)
             }
-            let found = try await RemoteSiteReportFolder(ofSitesIn: folder, signers: signers, now: now)
+            if !acceptedSites.isEmpty { try await acceptKeys(now: now) }
+            let found = try await desk.reports(in: folder, signers: signers, now: now)
             for problem in found.unreadableSites { Console.printNote("evenkeel: \(problem)") }
             if found.reports.isEmpty {
                 try found.requireSignatures()
@@ -73,10 +94,7 @@ struct SitesCommand: AsyncParsableCommand {
                 )
             }
             let entries = found.statuses(now: now)
-            if let month, let save {
-                let sites = Set(entries.map(\.site)).union(found.unsigned.keys).union(found.damaged.keys).sorted()
-                return try await writeReports(of: sites, month: month, to: save)
-            }
+            if let month, let save { return try await writeReports(of: found.siteNames, month: month, to: save) }
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: entries))
             case .html: Console.writeOutput(RemoteSitesHTMLRenderer(entries, now: now, language: language).text)
@@ -88,10 +106,31 @@ struct SitesCommand: AsyncParsableCommand {
         }
     }
 
+    private func acceptKeys(now: Instant) async throws {
+        var keys = try SiteKeys(desk.folder, accepting: Set(acceptedSites))
+        let found = try await RemoteSiteReportFolder(ofSitesIn: folder, keys: &keys, now: now)
+        if let site = keys.unknownSites.first {
+            let fix = SpellingSuggestion.nearest(to: site, in: found.reports.map(\.site) + found.unsigned.keys).map {
+                "did you mean \($0)?"
+            }
+            throw CommandError(
+                "--accept-key \(site): has no report in \(folder): \(fix ?? "fetch its reports")",
+                code: .usage
+            )
+        }
+        try keys.save()
+        for site in acceptedSites {
+            let pinned =
+                keys.pinnedKey(of: site).map { "pinned the key \($0)" }
+                ?? "its last report is not signed, so no key is pinned"
+            Console.printNote("evenkeel: \(site): \(pinned)")
+        }
+    }
+
     private func writeReports(of sites: [String], month: String, to target: String) async throws {
         let options =
             ["--month=\(month)", "--save=\(target)", "--language=\(language.rawValue)"]
-            + (signers.map { ["--signers=\($0)"] } ?? [])
+            + (signers.map { ["--signers=\($0)"] } ?? []) + (desk.state.map { ["--state-dir=\($0)"] } ?? [])
         var missing = 0
         for site in sites {
             do {
@@ -109,7 +148,8 @@ struct SitesCommand: AsyncParsableCommand {
     }
 
     private func writeReport(of site: String, month: String, to target: String, now: Instant) async throws {
-        let report = try await MonthlySiteReport(of: site, month: month, in: folder, signers: signers)
+        let keys = try SiteKeys(desk.folder, signers: signers)
+        let report = try await MonthlySiteReport(of: site, month: month, in: folder, keys: keys)
         let path = try report.write(to: target, language: language)
         if report.isComplete { return Console.printResult(path) }
         Console.printResult(

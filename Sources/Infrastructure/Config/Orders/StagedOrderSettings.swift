@@ -16,16 +16,14 @@ package struct StagedOrderSettings: Sendable {
     package var inputs: [String: String] = [:]
     package var selector: String?
     package var maxOut: CountOrPercent?
-    /// The waivers that hold at all sites.
+    /// The waivers of an order for one site, if they are written as a plain list.
     package var waivers: [String] = []
     package var waiversBySite: [String: [String]] = [:]
-    /// False if the permissions to start are not signed, as in release 1.1.
-    package var usesDeskKey = true
     package var wait = Duration.seconds(86_400)
     package var untested = Untested.hold
 
     private static let keys = [
-        "to", "through", "playbook", "inputs", "selector", "maxOut", "waive", "stages", "wait", "untested", "deskKey",
+        "to", "through", "playbook", "inputs", "selector", "maxOut", "waive", "stages", "wait", "untested",
     ]
 
     package static func load(file: String, text: String) throws(YAMLValidationError) -> Self {
@@ -52,8 +50,13 @@ package struct StagedOrderSettings: Sendable {
             for site in stages.joined() { order.waiversBySite[site] = sites?[site].flatMap(waivers) }
         } else {
             order.waivers = keys["waive"].flatMap(waivers) ?? []
+            if !order.waivers.isEmpty, stages.joined().count > 1 {
+                keys["waive"]?.reportProblem(
+                    "would hold at all sites, and each could read it",
+                    fix: "name the site of each waiver: `waive: {SITE: [WAIVER]}`"
+                )
+            }
         }
-        order.usesDeskKey = keys["deskKey"]?.boolean() ?? true
         order.wait = keys["wait"]?.duration(min: .zero) ?? order.wait
         order.untested = keys["untested"]?.choice(Untested.self) ?? order.untested
         return order

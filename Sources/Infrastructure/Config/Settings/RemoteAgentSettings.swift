@@ -17,16 +17,16 @@ package struct RemoteAgentSettings: Hashable, Sendable {
     package var signersFile: String?
     /// The number of signatures that an instruction needs before the agent executes it.
     package var requiredSignatures: Int
-    /// The private key that signs the reports; nil for none.
+    /// The private key that signs the reports; nil for a key that the agent generates.
     package var reportSigningKey: String?
     /// How often the agent checks for new signed instructions.
     package var pollInterval: Duration
-    /// False if no order may replace the agent's executable.
-    package var allowsPrograms = true
+    /// True if an order may replace the agent's executable, which then is bound by none of the other limits.
+    package var allowsPrograms = false
     /// False if the run of an order uses neither `nodeCommands` nor `resetCommand`.
     package var allowsNodeCommands = true
-    /// The folders of the site from which orders may upload. Nil for all.
-    package var uploadFolders: [String]?
+    /// The folders of the site from which orders may upload, besides their own bundles.
+    package var uploadFolders: [String] = []
     /// The files of the site that orders may upload in any case, even if they are secrets.
     package var allowedFiles: [String] = []
     /// After this time without a report, the desk counts the site as silent.

@@ -21,7 +21,7 @@ extension Settings {
         (settings.remoteAgent.signersFile, settings.remoteAgent.reportSigningKey) = (
             whole(remoteAgent.signersFile), whole(remoteAgent.reportSigningKey)
         )
-        settings.remoteAgent.uploadFolders = remoteAgent.uploadFolders?.compactMap(whole)
+        settings.remoteAgent.uploadFolders = remoteAgent.uploadFolders.compactMap(whole)
         settings.remoteAgent.allowedFiles = remoteAgent.allowedFiles.compactMap(whole)
         if !remoteAgent.isRepository, !remoteAgent.isWebFolder {
             (settings.remoteAgent.source, settings.remoteAgent.reportDestination) = (

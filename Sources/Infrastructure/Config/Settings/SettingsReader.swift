@@ -125,9 +125,9 @@ private enum SettingsReader {
             reportSigningKey: keys["key"]?.filePath(),
             pollInterval: keys["every"]?.duration() ?? defaults.pollInterval
         )
-        orders.allowsPrograms = keys["allowPrograms"]?.boolean() ?? true
+        orders.allowsPrograms = keys["allowPrograms"]?.boolean() ?? defaults.allowsPrograms
         orders.allowsNodeCommands = keys["allowNodeCommands"]?.boolean() ?? true
-        orders.uploadFolders = keys["uploadFolders"]?.oneOrMore(of: "folders") { $0.filePath() }
+        orders.uploadFolders = keys["uploadFolders"]?.oneOrMore(of: "folders") { $0.filePath() } ?? []
         orders.allowedFiles = keys["allowedFiles"]?.oneOrMore(of: "files") { $0.filePath() } ?? []
         orders.silentAfter = keys["silentAfter"]?.duration() ?? defaults.silentAfter
         orders.sendsMonthlyReports = keys["sendReports"]?.boolean() ?? false

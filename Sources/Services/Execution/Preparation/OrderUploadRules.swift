@@ -34,7 +34,7 @@ package struct OrderUploadRules: Sendable {
             return
                 "\(path) is a secret of the site: an order may upload it only if the site's `orders.allowedFiles` names it"
         }
-        if orders.uploadFolders?.contains(where: { UploadDirectoryScanner.isInside(path, $0) }) != false { return nil }
+        if orders.uploadFolders.contains(where: { UploadDirectoryScanner.isInside(path, $0) }) { return nil }
         return "\(path) is in no folder of the site's `orders.uploadFolders`: carry it in a bundle"
     }
 

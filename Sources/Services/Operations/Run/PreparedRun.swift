@@ -233,7 +233,7 @@ package struct PreparedRun {
             abortsRun: request.action.abortsRuns,
             holder: "\(run.id) \(environment.holder)",
             takesOver: request.action.takesOver,
-            storedPlan: choice.plan.storedText,
+            storedPlan: choice.planWithPlannedInputs.storedText,
             gates: gates,
             unreachableNodes: unreached,
             poweredOffNode: poweredOffNode.flatMap { node in node.proof.map { (node.name, $0) } }

@@ -1,7 +1,7 @@
 import Foundation
 import Support
 
-/// The folder with the desk's key and its ``DeskRecord``. It never travels to a site.
+/// The folder with the desk's key, its ``DeskRecord`` and its ``SiteKeys``. It never travels to a site.
 package struct DeskFolder {
     let path: String
     private var keyFile: String { "\(path)/key" }
@@ -10,11 +10,9 @@ package struct DeskFolder {
     package init(_ path: String) { self.path = path }
 
     /// Returns the public key, for a new order. The first order creates the key.
-    package func publicKey(orCreateFrom secret: [UInt8]) throws -> String {
+    package func publicKey() throws -> String {
         let lock = try StateFolderLock(in: path, for: .desk)
-        if !FileManager.default.fileExists(atPath: keyFile) {
-            try AtomicFile.write(Data((Data(secret).base64EncodedString() + "\n").utf8), to: keyFile, mode: 0o600)
-        }
+        try GeneratedKey.createIfMissing(keyFile)
         guard let key = key() else {
             throw UserError("\(keyFile): cannot be read: restore it, or delete it and make the open orders again")
         }
@@ -22,12 +20,7 @@ package struct DeskFolder {
         return key.publicKey
     }
 
-    func key() -> DeskKey? {
-        FileManager.default.contents(atPath: keyFile).flatMap {
-            Data(base64Encoded: $0, options: .ignoreUnknownCharacters)
-        }
-        .flatMap { DeskKey(secret: Array($0)) }
-    }
+    func key() -> GeneratedKey? { GeneratedKey(file: keyFile) }
 
     /// The highest serial number that was delivered to the site. Its last report may not show it yet.
     package func lastSerial(at site: String, cluster: String) -> Int {

@@ -11,6 +11,8 @@ struct DeskRecord: Codable {
         /// See ``OrderRecipient/targetOrder``.
         var target: String?
         var isForGroup: Bool
+        /// True for a `resume` that no report of the site has confirmed yet. It ends no stop until then.
+        var isUnconfirmed: Bool?
     }
 
     /// A staged order at one site.
@@ -20,7 +22,7 @@ struct DeskRecord: Codable {
         var serial: Int
         var madeAt: Instant
         var notAfter: Instant
-        /// False if only a dry run was delivered.
+        /// True once it was delivered, also as a dry run, unless every site would have refused it.
         var isCurrent = false
         /// The ``StageSignal/sequence`` of the last permission to start, until the site is known not to have used it.
         var lastPermission: Instant?
@@ -41,14 +43,24 @@ struct DeskRecord: Codable {
         var orders: [String: Order] = [:]
 
         /// Returns the `pause` or `abort` that holds for an order, by the same rule as the site.
-        func stop(of digest: String) -> Stop? {
-            guard let order = orders[digest] else { return nil }
-            let own = stops.values.filter { stop in
+        func stop(of digest: String) -> Stop? { Self.holding(stops(for: digest).filter { $0.isUnconfirmed != true }) }
+
+        /// True if a stop holds for an order only because the site has not yet confirmed the `resume`.
+        func awaitsResume(of digest: String) -> Bool {
+            stop(of: digest) != nil && Self.holding(stops(for: digest)) == nil
+        }
+
+        private func stops(for digest: String) -> [Stop] {
+            guard let order = orders[digest] else { return [] }
+            return stops.values.filter { stop in
                 stop.target.map { $0 == digest }
                     ?? (stop.serial >= order.serial && stop.madeAt ?? order.madeAt >= order.madeAt)
             }
-            let last = own.max { ($0.serial, $0.action.stopsRun ? 1 : 0) < ($1.serial, $1.action.stopsRun ? 1 : 0) }
-            return own.first { $0.action == .abort } ?? (last?.action == .pause ? last : nil)
+        }
+
+        private static func holding(_ stops: [Stop]) -> Stop? {
+            let last = stops.max { ($0.serial, $0.action.stopsRun ? 1 : 0) < ($1.serial, $1.action.stopsRun ? 1 : 0) }
+            return stops.first { $0.action == .abort } ?? (last?.action == .pause ? last : nil)
         }
 
         /// The earlier orders that this one replaces, if they have not begun.
@@ -84,9 +96,19 @@ struct DeskRecord: Codable {
             } else if !status.lastReport.isFromFuture(now: now) {
                 self[site].lastReportAt = status.lastReportAt
             }
+            confirmResumes(by: status)
             byName[status.site] = status
         }
         return byName
+    }
+
+    mutating func confirmResumes(by status: RemoteSiteStatus) {
+        let site = OrderRecipient(name: status.site, cluster: status.identity, serial: 0)
+        for (digest, resume) in self[site].stops where resume.isUnconfirmed == true {
+            if status.hasAccepted(resume.action, digest: digest, serial: resume.serial) {
+                self[site].stops[digest]?.isUnconfirmed = nil
+            }
+        }
     }
 
     /// Remembers an order without stages.
@@ -95,20 +117,22 @@ struct DeskRecord: Codable {
     mutating func remember(_ order: WorkOrder, digest: String, at site: OrderRecipient) {
         self[site].serial = max(self[site].serial, site.serial)
         self[site].delivered["\(site.serial)"] = digest
-        guard order.action.stopsRun || order.action == .resume else { return }
+        guard order.action.stopsRun || order.action == .resume, self[site].stops[digest] == nil else { return }
         self[site].stops[digest] = Stop(
             action: order.action,
             serial: site.serial,
             madeAt: order.madeAt,
             target: site.targetOrder,
-            isForGroup: order.isForGroup == true
+            isForGroup: order.isForGroup == true,
+            isUnconfirmed: order.action == .resume ? true : nil
         )
     }
 
     /// Remembers a staged order.
     ///
+    /// - Parameter isRefused: true if every site would refuse the order. It then replaces no other one.
     /// - Returns: a hold for each site of the orders that it replaces. Such a site may be in no stage of the new order.
-    mutating func remember(staged file: WorkOrderFile, isDryRun: Bool, now: Instant) -> [StageSignal] {
+    mutating func remember(staged file: WorkOrderFile, isRefused: Bool, now: Instant) -> [StageSignal] {
         let order = file.order
         var replaced: Set<String> = []
         for site in order.sites ?? [] {
@@ -121,8 +145,8 @@ struct DeskRecord: Codable {
                     madeAt: order.madeAt ?? now,
                     notAfter: order.notAfter
                 )
-            let isNew = !own.isCurrent && !isDryRun
-            own.isCurrent = own.isCurrent || !isDryRun
+            let isNew = !own.isCurrent && !isRefused
+            own.isCurrent = own.isCurrent || !isRefused
             self[site].orders = self[site].orders.filter { now < $0.value.notAfter || $0.value.madeAt > own.madeAt }
             (self[site].orders[digest], self[site].serial) = (own, max(self[site].serial, site.serial))
             if isNew {

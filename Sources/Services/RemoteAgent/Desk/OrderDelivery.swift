@@ -87,8 +87,7 @@ package struct OrderDelivery {
             refusals[site.name] = await refusal(at: site)
             await rememberStopsInFolder(of: site)
         }
-        // An order that every site would refuse must not replace another one.
-        let holds = record.remember(staged: file, isDryRun: isDryRun || refusals.count == sites.count, now: now)
+        let holds = record.remember(staged: file, isRefused: refusals.count == sites.count, now: now)
         try postpone(postponements)
         var decision = decide(refusals, isDryRun: isDryRun)
         save()
@@ -145,6 +144,7 @@ package struct OrderDelivery {
             let needed = order.action == .resume ? statuses[site.name]?.lastReport.rules?.approvals ?? 1 : 1
             if await signerCount(of: text, at: site) >= needed { record.remember(order, digest: text.digest, at: own) }
         }
+        if let status = statuses[site.name] { record.confirmResumes(by: status) }
     }
 
     // MARK: What a site would refuse

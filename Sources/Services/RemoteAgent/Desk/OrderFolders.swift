@@ -24,10 +24,10 @@ struct OrderFolders {
     }
 
     /// - Parameter key: nil if the desk has none. A site whose order names a key then starts nothing.
-    func put(_ signal: StageSignal, signedWith key: DeskKey?) throws {
+    func put(_ signal: StageSignal, signedWith key: GeneratedKey?) throws {
         let target = try path(StageSignal.fileName(for: signal.order), at: signal.site)
         let text = try SignedDocument(signal)
-        let contents = try (key?.signing(text) ?? text).fileContents
+        let contents = try (key?.signing(text, as: .stage) ?? text).fileContents
         do { try AtomicFile.write(contents, to: target) } catch {
             // The old file might still let the site start, so it is deleted. That also frees space if the disk is full.
             DebugLog.dropped(error)

@@ -99,9 +99,14 @@ package struct StageDecision {
         return changes
     }
 
-    /// The desk follows a stop itself, because a site may never get it. A stop for one site holds only that site.
+    /// The desk follows a stop itself, because a site may never get it. A stop for one site holds only that site. So
+    /// does one that waits for the site to confirm its end: a site that is away must not hold those that have confirmed.
     private static func stop(of sites: [StagedSite], _ record: DeskRecord) -> LocalizableMessage? {
-        let stops = sites.compactMap { record[$0.recipient].stop(of: $0.digest) }
-        return (stops.first(where: \.isForGroup) ?? (stops.count == sites.count ? stops.first : nil))?.text
+        let stops = sites.compactMap { site in
+            let known = record[site.recipient]
+            return known.stop(of: site.digest).map { (stop: $0, isEnding: known.awaitsResume(of: site.digest)) }
+        }
+        let ofGroup = stops.first { $0.stop.isForGroup && !$0.isEnding }
+        return (ofGroup ?? (stops.count == sites.count ? stops.first : nil))?.stop.text
     }
 }

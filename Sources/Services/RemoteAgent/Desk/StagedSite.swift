@@ -66,9 +66,11 @@ package struct StagedSite {
         if known.isReplaced(digest) {
             (state, reasons, needsPerson) = ("cancelled", ["a newer order has replaced it"], true)
         } else if let stop = known.stop(of: digest) {
+            let advice: LocalizableMessage =
+                known.awaitsResume(of: digest) ? "it has not yet confirmed the `resume`" : "send `resume` or `abort`"
             (state, reasons, needsPerson) = (
                 stop.action == .abort ? "cancelled" : "paused",
-                doubts + [stop.action == .abort ? stop.text : "\(stop.text): send `resume` or `abort`"], true
+                doubts + [stop.action == .abort ? stop.text : "\(stop.text): \(advice)"], true
             )
         } else if let refusal {
             (state, reasons, needsPerson) = ("refused", ["it would refuse the order: \(refusal)"], true)

@@ -26,8 +26,16 @@ package struct MonthlySiteReport: Codable {
     private var evidenceTable: String
 
     private static let maxBytes = 1 << 30
+    private static let fileSuffix = ".report"
 
-    static func fileName(of month: String) -> String { "\(month).report" }
+    static func fileName(of month: String) -> String { month + fileSuffix }
+
+    /// The contents of the months' files in the folder of one site.
+    static func files(in folder: String) -> some Sequence<Data> {
+        RemoteSiteReportFolder.paths(in: folder).filter { $0.hasSuffix(fileSuffix) }.lazy.compactMap {
+            RemoteSiteReportFolder.contents(of: $0, limit: maxBytes)
+        }
+    }
 
     init(_ evidence: AvailabilityReport, of site: String, in period: ReportPeriod, at now: Instant) {
         (self.site, month, at, isComplete) = (site, period.name, now, now >= period.interval.end)
@@ -45,8 +53,7 @@ package struct MonthlySiteReport: Codable {
         )
     }
 
-    /// - Parameter signers: the file with the keys of the sites. With nil, the signature is not checked.
-    package init(of site: String, month: String, in folder: String, signers: String?) async throws {
+    package init(of site: String, month: String, in folder: String, keys: SiteKeys) async throws {
         let path = "\(try RemoteSiteReportFolder.subfolder(of: site, in: folder))/\(Self.fileName(of: month))"
         guard let data = RemoteSiteReportFolder.contents(of: path, limit: Self.maxBytes) else {
             throw UserError(
@@ -54,8 +61,8 @@ package struct MonthlySiteReport: Codable {
             )
         }
         let text = try SignedDocument(fileContents: data)
-        if let signers, try await !WorkOrderSignatures.signers(of: text, as: .report, allowed: signers).contains(site) {
-            throw UserError("\(path) is not signed by this site: set `orders.key` there")
+        guard try await keys.believesMonth(data, of: site) else {
+            throw UserError(await keys.refusal(of: text, at: path, site: site))
         }
         do { self = try text.readUntrusted(Self.self) } catch { throw UserError("\(path) \(error): fetch it again") }
         guard self.site == site, self.month == month else {

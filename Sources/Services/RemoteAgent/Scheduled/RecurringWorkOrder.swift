@@ -129,6 +129,8 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         return try entries(named: "its settings").map { entry in
             guard let text = playbooks[entry.playbook] else { throw WorkOrderRejectedError("lacks \(entry.playbook)") }
+            // An `include` that the order does not carry would be read from the agent's computer.
+            do { _ = try playbook(of: entry) } catch { throw WorkOrderRejectedError("\(error)") }
             var entry = entry
             entry.playbook = "\(folder)/\(entry.name).yaml"
             try Data(text.utf8).write(to: URL(fileURLWithPath: entry.playbook), options: .atomic)

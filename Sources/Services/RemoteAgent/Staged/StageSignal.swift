@@ -5,7 +5,7 @@ import Support
 
 /// The file with which `evenkeel order deliver` tells one site whether it may start a staged order.
 ///
-/// The desk signs this file with its ``DeskKey``. The file can start only an order that people have signed for that site.
+/// The desk signs this file with its ``GeneratedKey``. The file can start only an order that people have signed for that site.
 struct StageSignal: Hashable, Sendable, Codable {
     enum Instruction: String, Sendable, Codable {
         /// The site plans again, and does not start.
@@ -55,7 +55,9 @@ struct StageSignalFile {
 
     /// - Parameter key: nil for an order without a desk key, which believes every signal.
     func signal(for site: String, signedBy key: String?) -> StageSignal? {
-        guard let text, signal?.site == site, key.map({ DeskKey.hasSigned(text, publicKey: $0) }) != false else {
+        guard let text, signal?.site == site,
+            key.map({ GeneratedKey.hasSigned(text, as: .stage, publicKey: $0) }) != false
+        else {
             return nil
         }
         return signal

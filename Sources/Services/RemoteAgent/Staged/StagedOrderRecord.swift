@@ -193,7 +193,7 @@ struct StagedOrderRecord: Codable {
 
     /// Applies what the desk and the stop orders have said to an order that has not begun.
     ///
-    /// - Parameter newest: when the newest order was made that may start, or has begun.
+    /// - Parameter newest: when the newest order was made that the site has received, also for a dry run.
     fileprivate mutating func update(stop: WorkOrder.Action?, newest: Instant?, now: Instant) {
         if stop == .abort {
             set(.cancelled, ["it was aborted, or is older than this agent: make it again"])
@@ -248,7 +248,7 @@ extension PersistedAgentState {
             stagedOrders[index].advance(toUptime: uptime, now: now)
             stagedOrders[index].receive(files, at: site)
         }
-        let newest = stagedOrders.filter { $0.progress.hasBegun || $0.isReleased }.map(\.madeAt).max()
+        let newest = stagedOrders.map(\.madeAt).max()
         for (index, record) in stagedOrders.enumerated() where record.isOpen {
             let stop = stop(of: record)
             stagedOrders[index].update(stop: stop, newest: newest, now: now)

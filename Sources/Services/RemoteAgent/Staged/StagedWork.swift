@@ -20,7 +20,7 @@ package struct StagedWork: Hashable, Sendable, Codable {
     package var waitSeconds: Int
     /// Nil in orders of older releases, whose signers have allowed what is untested.
     package var untested: StagedOrderSettings.Untested?
-    /// The public ``DeskKey`` that signs the permissions to start. Nil if they are not signed.
+    /// The public key of the desk, which signs the permissions to start. Nil in older orders, where they are not signed.
     package var deskKey: String?
 }
 

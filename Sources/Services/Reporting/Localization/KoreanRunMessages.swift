@@ -695,6 +695,8 @@ enum KoreanRunMessages {
         "… days": "$1일",
         " by the selector …": "(셀렉터: $1)",
         "no node is chosen…: correct the entry": "선택된 노드가 없습니다$1. 설정을 확인하세요",
+        "… was aborted, and neither the playbook nor the updates have changed since: to try again, run the playbook on one node by hand":
+            "$1 실행이 취소된 뒤 플레이북과 업데이트가 바뀌지 않았습니다. 다시 시도하려면 노드 한 대에서 플레이북을 직접 실행하세요",
         "… is due": "$1 점검을 시작할 때입니다",
         "it still needs the maintenance after its turn: look at what the playbook's `needed` finds there":
             "점검 후에도 점검이 필요한 상태입니다. 플레이북의 `needed` 결과를 확인하세요",
@@ -733,8 +735,8 @@ enum KoreanRunMessages {
         "……. Fix: …": "$1$2. 해결 방법: $3",
         "has something else among its signatures": "서명 형식이 올바르지 않습니다",
         "is not a complete order or report of Evenkeel": "완전한 지시 파일이 아닙니다",
-        "brings a new program, and the site has `orders.allowPrograms: false`: install it there":
-            "새 프로그램이 들어 있지만 사이트 설정이 `orders.allowPrograms: false`입니다. 사이트에서 설치하세요",
+        "brings a new program, and the site lacks `orders.allowPrograms: true`: install it there":
+            "새 프로그램이 들어 있지만 사이트 설정에 `orders.allowPrograms: true`가 없습니다. 사이트에서 설치하세요",
         "uploads …, which is in no folder of the site's `orders.uploadFolders`: carry it in a bundle":
             "업로드할 $1 파일이 사이트의 `orders.uploadFolders` 밖에 있습니다. 번들로 전달하세요",
         "its serial number was used already: make the order again with `--serial …`":

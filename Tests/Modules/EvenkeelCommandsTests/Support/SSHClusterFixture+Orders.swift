@@ -8,13 +8,16 @@ extension SSHClusterFixture {
     static let pollOnce = "agent --once --state-dir state"
 
     /// Runs `body` with an agent that fetches orders from the folder `orders` or from the repository `box.git`.
+    ///
+    /// - Parameter allowsPrograms: true if orders may replace the agent.
     static func takingOrders(
         from: String = "orders",
+        allowsPrograms: Bool = false,
         script: String = countingScript,
         _ body: (SSHClusterFixture) async throws -> Void
     ) async throws {
         try await with(script: script) { site in
-            try await site.takeOrders(from: from)
+            try await site.takeOrders(from: from, allowsPrograms: allowsPrograms)
             if from == "box.git" { try await site.shell("git clone --quiet -b reports box.git reports") }
             try await body(site)
         }
@@ -22,7 +25,7 @@ extension SSHClusterFixture {
 
     /// Configures the agent: Kim and Lee must both sign each order, and Mallory may not sign. The first poll reports
     /// the cluster's identity.
-    func takeOrders(from: String = "orders", reports: String = "reports") async throws {
+    func takeOrders(from: String = "orders", reports: String = "reports", allowsPrograms: Bool = false) async throws {
         let script = """
             mkdir -p orders
             for name in kim lee mallory; do ssh-keygen -q -t ed25519 -N '' -C $name -f $name; done
@@ -31,7 +34,7 @@ extension SSHClusterFixture {
             git init --quiet -b orders work && cd work && git config user.name kim && git config user.email kim@x
             """
         try await shell(script)
-        let places = #"from: "\#(from)", reports: "\#(reports)""#
+        let places = #"from: "\#(from)", reports: "\#(reports)""# + (allowsPrograms ? ", allowPrograms: true" : "")
         try configure("orders: {site: customer-a, \(places), signers: signers, approvals: 2, key: kim, every: 1s}")
         try await pollOnce()
     }
