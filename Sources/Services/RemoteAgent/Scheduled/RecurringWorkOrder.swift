@@ -18,6 +18,8 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     ///   or unsuitable for unattended runs at a remote site.
     package init(file: String) throws {
         settings = try Self.text(of: file)
+        // Only a new order must name its time zones. One that is signed keeps UTC.
+        _ = try Settings.load(file: file, text: settings, localZone: .ofThisComputer)
         let folder = URL(fileURLWithPath: file).deletingLastPathComponent().path
         for entry in try entries(named: file) {
             let playbookPath = Settings.resolve(entry.playbook, folder: folder, home: NSHomeDirectory())
