@@ -81,7 +81,7 @@ policy:
   skip: []                        # nodes to leave alone
   steering: true                  # true: pods prefer nodes that are done
   rebalance: false                # true: move some pods to emptier nodes after the last node
-  # startFirst: false             # single pods are evicted, although they could start on another node first
+  startFirst:                     # single pods start on another node before they stop; empty: where RBAC and the PDB allow it
   checkConnections: true          # true: connections that worked before a maintenance must work afterwards
   watchFirstNode:                 # how long the first node is watched after its last step; empty: 40s for most playbooks
   pullImages: true                # true: other nodes pull the images of a last healthy pod before it moves

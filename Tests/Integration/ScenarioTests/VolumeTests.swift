@@ -349,7 +349,7 @@ private enum DataLossCases {
                 folder("/srv/mysql", "Directory"),
                 folder("/srv/mysql", "DirectoryOrCreate")
             )
-            .obstacles([.localData]).on("w-1").saying("…the hostPath /srv/mysql…")
+            .obstacles([.localData]).on("w-1").saying("…data in /srv/mysql on its node…")
             .given(folder("/srv/mysql", "")).waiving(.localData, ["shop/db"]).obstacles([])
             .reports(.singleReplica).advising("…would not have its data…").advising("…replicas…", false)
         for (path, type) in harmless {

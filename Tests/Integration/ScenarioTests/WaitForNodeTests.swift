@@ -176,7 +176,7 @@ private enum BlockedNodeCases {
                     all.filter { $0.rule != .barePod }.map(\.message),
                     outcome.findings.map(\.message)
                 )
-                outcome.expect("all", all.count, 3)
+                outcome.expect("all", all.count, 4)
             }
         let spread = database(on: ["w-1", "w-1", "w-2", "w-3"], SpecBuilder.spread("db"))
         PlanCase("a pod that can wait as the last of its PDB is no obstacle beside another one")

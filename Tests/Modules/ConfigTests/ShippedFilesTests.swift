@@ -114,7 +114,7 @@ extension Playbook {
                 "nodeCommands.beforeDrain", "orders.allowedFiles",
                 "orders.from", "orders.key",
                 "orders.reports", "orders.signers", "orders.site", "orders.timeZone", "orders.uploadFolders",
-                "policy.perZone",
+                "policy.perZone", "policy.startFirst",
                 "policy.watchFirstNode",
                 "report.contract",
                 "report.customer", "report.vendor", "resetCommand", "secrets", "ssh.config", "ssh.identity", "ssh.jump",

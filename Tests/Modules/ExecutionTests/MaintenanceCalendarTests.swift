@@ -64,7 +64,7 @@ struct MaintenanceCalendarTests {
         voyage.outline.windows = try calendar(
             """
             windows: [3rd Sat 03:00-04:27 Europe/Berlin, "2027-01-17,2027-01-18,2027-01-19 03:00-04:27"]
-            freezes: [{from: 2027-01-18, to: 2027-01-18, reason: sale}]
+            freezes: [{from: 2027-01-18, to: 2027-01-18, timeZone: UTC, reason: sale}]
             """
         )
         voyage.stepDuration = .seconds(150)

@@ -21,7 +21,12 @@ struct PlanTaskTests {
             request: request,
             createdAt: RunSimulation.start
         ).plan()
-        let text = "name: a\nsteps: [{name: s, run: x}]\nonce: [{name: once, run: x, \(once)}]"
+        let text = """
+            name: a
+            inputs: {SNAPSHOT_DIR: {default: none}}
+            steps: [{name: s, run: x}]
+            once: [{name: once, run: x, \(once)}]
+            """
         try plan.addTasks(of: Playbook.load(file: "p.yaml", text: text), in: cluster)
         var (tasks, lines) = (plan.tasks[...], [String]())
         for index in 0...plan.waves.count {

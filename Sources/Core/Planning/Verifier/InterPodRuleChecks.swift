@@ -19,7 +19,9 @@ extension PlanVerifier.WaveReplay {
                 + volumeViolations(of: arrival.pod, on: arrival.node)
             violations += problems.map { claim(arrival, $0) }
         }
-        violations += affinityViolations(moves, mayBeFirst: wave.rounds == 1).map { claim($0.arrival, $0.fault) }
+        violations += affinityViolations(moves, mayBeFirst: wave.rounds == 1 || arePodsDownTogether).map {
+            claim($0.arrival, $0.fault)
+        }
         violations += spreadViolations(moves).map { claim($0.arrival, $0.fault) }
         // Last, check the pods that stay Pending until their own node is uncordoned. For this check, assume that all
         // nodes of the wave are back in service.

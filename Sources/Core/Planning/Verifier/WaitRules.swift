@@ -221,6 +221,9 @@ extension PlanVerifier.WaveReplay {
                 var other = wave
                 other.moves[index].to = self.node(node).name
                 var trial = self
+                trial.arePodsDownTogether = wave.moves.allSatisfy {
+                    $0.to == $0.from || verifier.cluster.pod($0.pod)?.workload != self.pod(pod).workload
+                }
                 if trial.perform(other).allSatisfy({ isUnmetReturnAffinity($0, in: other) }) {
                     return .move(move.pod, .waitsNeedlessly(couldRunOn: self.node(node).name), wave: wave.number)
                 }

@@ -24,6 +24,8 @@ extension PlanVerifier {
         private(set) var hasUpgradedControlPlane = false
         private(set) var previousWave = 0
         private(set) var matchCounts: InterPodAffinity.MatchCounts
+        /// True in a trial for pods that all wait for their nodes. They are down together, however many rounds that takes.
+        var arePodsDownTogether = false
         /// A cache of the nodes and domains that topology spread constraints include. The key is the index of a
         /// constraint's `NodeInclusionPolicies`.
         var eligibleDomainsCache: [Int: PodTopologySpread.EligibleDomains] = [:]

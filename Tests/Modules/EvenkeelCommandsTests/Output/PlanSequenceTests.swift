@@ -13,6 +13,7 @@ import Testing
 struct PlanSequenceTests {
     private static let playbook = """
         name: site
+        inputs: {SNAPSHOT_DIR: {default: none}}
         stages: [{roles: [etcd, firstControlPlane, controlPlane, worker], steps: [{name: upgrade, run: "true"}]}]
         once:
           - {name: upgrade Cilium, when: beforeFirstNode, minors: ["1.34"], on: operator, run: "true"}
