@@ -11,7 +11,8 @@ struct AuditLog: Sendable {
         let object: String
         let code: Int
 
-        var isWrite: Bool { !["get", "list", "watch"].contains(verb) }
+        /// The API server stores no access review.
+        var isWrite: Bool { !["get", "list", "watch"].contains(verb) && resource != "selfsubjectaccessreviews" }
 
         /// True for the probe pods and pull pods, which Evenkeel creates and deletes itself.
         var isAboutOwnPod: Bool {

@@ -15,7 +15,7 @@ extension Conformance {
                 let theirs = try await laterNode(lab)
                 try await lab.cordon(theirs, true)
                 let end = try await process
-                #expect(end.status == 0, "\(end.errors)")
+                #expect(end.status == 6, "\(end.errors)")
                 #expect(end.errors.contains("\(theirs): skipped: was cordoned by somebody else"), "\(end.errors)")
                 #expect(try await lab.cordonedNodes() == [theirs])
             }

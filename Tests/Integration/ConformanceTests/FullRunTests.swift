@@ -98,6 +98,7 @@ extension Conformance {
                 let plan = try await evenkeel.run(
                     "plan",
                     "service",
+                    "--no-start-first",
                     "--playbook",
                     playbook,
                     "--kubeconfig",

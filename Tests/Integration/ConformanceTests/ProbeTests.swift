@@ -65,6 +65,7 @@ extension Conformance {
             let plan = try await evenkeel.run(
                 "plan",
                 "service",
+                "--no-start-first",
                 "--playbook",
                 playbook,
                 "--kubeconfig",

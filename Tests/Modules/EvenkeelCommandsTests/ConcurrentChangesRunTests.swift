@@ -111,7 +111,7 @@ extension RunFeatureTests {
         @Test func `pending nodes that other users delete or cordon are skipped and reported`() async throws {
             try await withSpareCapacity { site in
                 var later: [String] = []
-                let result = try await site.intervene(with: run, at: ": cordoned") { line in
+                let result = try await site.intervene(with: run, at: ": cordoned", exits: 6) { line in
                     later = SSHClusterFixture.workers.filter { !line.contains($0) }
                     await site.cordon(later[0])
                     await site.delete(later[1])

@@ -25,7 +25,7 @@ extension RunFeatureTests {
         @Test func `a drain is refused until --delete-emptydir-data gives the data up`() async throws {
             try await SSHClusterFixture.with(cluster: SSHClusterFixture.cluster().adding([Self.database])) { site in
                 let before = await databasePod(site)
-                try await site.run("drain \(before.node)", exits: 3).says("/var/lib/postgresql/data")
+                try await site.run("drain \(before.node)", exits: 3).prints("/var/lib/postgresql/data")
                 #expect(await databasePod(site).uid == before.uid)
                 try await site.run("drain \(before.node) --delete-emptydir-data")
                 #expect(await databasePod(site).uid != before.uid)

@@ -86,7 +86,8 @@ extension RunFeatureTests {
                       - {name: all, playbook: count.yaml, windows: ["daily 00:00-24:00"], selector: role!=bystander}
                     """
                 )
-                let result = try await site.finish("maintain --once --debug --log-file debug.log")
+                let result = try await site.run("maintain --once --debug --log-file debug.log", exits: 6)
+                await site.expectDoneOnce()
                 site.scratch.expectLogEntry(#"ssh command node=worker-1 purpose="step count""#)
                 #expect(
                     Set(result.errorLines.filter(Self.isEntry).map(String.init)) == Set(site.scratch.lines("debug.log"))

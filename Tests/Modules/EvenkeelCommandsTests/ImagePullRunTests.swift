@@ -26,8 +26,8 @@ extension RunFeatureTests {
             await site.server.withCluster { $0.objects(.pod).map(\.key.name).filter { $0.hasPrefix("evenkeel-pull") } }
         }
 
-        private func hasEvictedSolo(_ site: SSHClusterFixture) async -> Bool {
-            await site.writes().contains { $0.contains("/solo-") && $0.contains("/eviction") }
+        private func hasMovedSolo(_ site: SSHClusterFixture) async -> Bool {
+            await site.writes().contains { $0.contains("/pods/solo-") }
         }
 
         @Test func `a node whose last pod would not come back is passed over, until the image is there`() async throws {
@@ -42,7 +42,7 @@ extension RunFeatureTests {
                         "ImagePullBackOff"
                     )
                 await site.expectMaintained(["worker-2", "worker-3", "worker-4"])
-                #expect(await !hasEvictedSolo(site))
+                #expect(await !hasMovedSolo(site))
                 #expect(await pullPods(site) == [])
                 await site.server.withCluster { $0.setImages(node: "worker-2", [Self.image]) }
                 try await site.finish()
@@ -84,7 +84,7 @@ extension RunFeatureTests {
         @Test func `a drain refuses to evict the last pod that would not come back`() async throws {
             try await SSHClusterFixture.with(cluster: Self.cluster { $0.lostImages = [Self.image] }) { site in
                 try await site.run("drain worker-1", exits: 4).says("worker-2 cannot pull its image \(Self.image)")
-                #expect(await !hasEvictedSolo(site))
+                #expect(await !hasMovedSolo(site))
                 #expect(await site.cordoned() == [])
             }
         }
@@ -93,7 +93,7 @@ extension RunFeatureTests {
             try await SSHClusterFixture.with(cluster: Self.cluster { $0.forbidsPodCreation = true }) { site in
                 let result = try await site.run("drain worker-1")
                 #expect(result.errorLines.count { $0.contains("are not pulled beforehand") } == 1)
-                #expect(await hasEvictedSolo(site))
+                #expect(await hasMovedSolo(site))
             }
         }
     }

@@ -9,7 +9,9 @@ extension UnattendedTests {
             try await OldReleaseFixture.with(state: state, of: release) { site in
                 try site.writeSettings("policy: {checkConnections: false}")
                 let run = try await site.status().at("run")
-                try await site.run("resume --state-dir state")
+                // These runs were killed on a node that is not cordoned in the test's cluster, so that node is skipped.
+                let skipsNode = state == "killed-once-more" && release != "56e6140"
+                try await site.run("resume --state-dir state", exits: skipsNode ? 6 : 0)
                 let status = try await site.status()
                 #expect(status.at("run") == run && status.at("state") == "finished")
                 #expect(await site.cordoned() == [])

@@ -61,7 +61,7 @@ extension RunFeatureTests {
             let objects = [SSHClusterFixture.singlePodDeployment, .budget("shop", "solo", maxUnavailable: 0)]
             try await SSHClusterFixture.with(cluster: SSHClusterFixture.cluster().adding(objects)) { site in
                 try await site.run("plan maintenance \(SSHClusterFixture.selection) --save plan.json")
-                    .says("[impossible-budget]", "add --start-first")
+                    .prints("[impossible-budget]", "add --start-first")
                 try await site.run("run plan.json", exits: 6).says("finished, but not with all nodes")
                 try await site.run("status --wait", exits: 6)
                 try await site.run("status")

@@ -17,7 +17,7 @@ extension RunFeatureTests {
                 try await site.run("run plan.json", exits: nil).says("first run `evenkeel skip network")
                 try await site.run("status", exits: nil).prints("network needs you").prints("| no chart")
                 try await site.run("skip network").prints("continues the run without \u{201C}network\u{201D}")
-                try await site.finish().prints("left out: network")
+                try await site.run("resume", exits: 6).prints("left out: network")
                 #expect(site.scratch.lines("tries") == ["tried"])
                 await site.expectDoneOnce()
                 try await site.run("history show network").prints("FAILED").prints("now: network: skipped")
@@ -28,7 +28,7 @@ extension RunFeatureTests {
         @Test func `a skip ends a step that hangs`() async throws {
             try await SSHClusterFixture.with { site in
                 try await plan(site, runningFirst: "mkfifo never; echo started; cat never")
-                try await site.intervene(with: "run plan.json", at: "network | started") { _ in
+                try await site.intervene(with: "run plan.json", at: "network | started", exits: 6) { _ in
                     try await site.run("skip network").prints("the run continues without \u{201C}network\u{201D}")
                 }
                 await site.expectDoneOnce()
