@@ -132,6 +132,8 @@ class Pod(Installation):
     """The container image, deployed with docs/evenkeel-in-cluster.yaml."""
 
     ACCESS = "ssh: {user: ops, identity: /etc/ssh-key/id_ed25519, knownHosts: /etc/ssh-key/known_hosts}"
+    # Evenkeel cannot see that all nodes share the hostPath of the lab's volume.
+    WAIVER = "policy: {waivers: [{rule: eviction-forbidden, subject: evenkeel/evenkeel, until: 2099-12-31, reason: shared}]}\n"
 
     def __init__(self, cluster: Cluster, evenkeel: Evenkeel) -> None:
         super().__init__(cluster, evenkeel)
@@ -155,7 +157,7 @@ class Pod(Installation):
         """Runs the commands at the top of the manifest, while the scheduler can choose only this node."""
         others = [each for each in self.cluster.workers if each != node]
         self.cluster.kubectl("cordon", *others)
-        (self.folder / "evenkeel.yaml").write_text(self.ACCESS + HOOKS + settings)
+        (self.folder / "evenkeel.yaml").write_text(self.ACCESS + HOOKS + self.WAIVER + settings)
         commands = [line[1:] for line in MANIFEST.read_text().splitlines() if line.startswith("#   kubectl ")]
         self.cluster.run("env", "--chdir", str(self.folder), "sh", "-ec", "\n".join(commands))
         wait_until("the pod has a node", lambda: any("nodeName" in pod["spec"] for pod in self.pods()), 30)
@@ -163,7 +165,7 @@ class Pod(Installation):
         self.wait_until_ready()
 
     def restart(self, settings: str) -> None:
-        data = {"data": {"evenkeel.yaml": self.ACCESS + HOOKS + settings}}
+        data = {"data": {"evenkeel.yaml": self.ACCESS + HOOKS + self.WAIVER + settings}}
         self.kubectl("patch", "configmap", "evenkeel", "--patch", json.dumps(data))
         self.kubectl("delete", "pods", "--all")
         self.wait_until_ready()

@@ -262,7 +262,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 try site.configure("timeouts: {nodeReady: 2s}")
                 var gone = ""
-                let result = try await site.whileStepWaits { node in
+                let result = try await site.whileStepWaits(exits: 6) { node in
                     gone = node
                     await site.delete(node)
                 }

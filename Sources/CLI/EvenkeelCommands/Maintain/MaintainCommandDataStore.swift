@@ -87,9 +87,14 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
             let remote = try Self.run(of: copy, isActive: isLeased)
             guard let history, history.record.startedAt >= copy.run.startedAt else { return remote }
             if history.record.id != copy.run.id { return local }
-            // `copy` is the run's state in the cluster. If this pod wrote it, prefer the local journal. Evenkeel writes
-            // the journal first, so the journal is never older.
-            let isOwn = copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
+            // `copy` is the run's state in the cluster. If this pod wrote it, or an earlier pod with the same volume,
+            // prefer the local journal. Evenkeel writes the journal first, so the journal is never older.
+            let reader = try SQLiteJournal.openForReading(path: journal)
+            defer { tryOrLog { try reader.close() } }
+            let owner = try await reader.ownershipID(of: copy.run.id)
+            let isOwn =
+                owner != nil && owner == copy.ownershipID
+                || copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
             return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
         }
     }
