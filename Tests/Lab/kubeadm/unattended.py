@@ -153,9 +153,6 @@ def maintain_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_done(pod)
 
     expect_quiet_after_pause(cluster, pod, kernel=5)
-    evenkeel.succeed("plan", "maintenance", "--selector", WORKERS, "--playbook", "os-patch", "--save", "patch.json")
-    shown = evenkeel.succeed("plan", "show", "patch.json", "--scripts")
-    digest = shown.partition("Digest of the playbook and its inputs: ")[2][:64]
-    pod.shell(f"evenkeel abort --from-cluster --playbook-digest {digest} --config /etc/evenkeel/evenkeel.yaml")
+    pod.shell("evenkeel abort --config /etc/evenkeel/evenkeel.yaml")
     pod.remove()
     return "its own node came last, and the next pod finished it; the outcome and the pause outlive their pods"
