@@ -5,7 +5,7 @@ import Foundation
 /// What a site forbids its orders. Its reports say so, so that `order make` can refuse such an order before the trip.
 package struct SiteLimits: Hashable, Sendable, Codable {
     private var allowsPrograms: Bool
-    /// The folders and files from which orders may upload. Nil for all, which only an older agent reports.
+    /// The directories and files from which orders may upload. Nil if the agent reports no restriction.
     private var uploadPaths: [String]?
 
     static let programRefusal: LocalizableMessage =

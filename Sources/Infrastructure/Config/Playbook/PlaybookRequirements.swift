@@ -52,7 +52,7 @@ extension PlaybookRequirements {
 
     /// Adds the requirements of an included playbook, so that only what both allow is left.
     mutating func include(_ other: PlaybookRequirements) {
-        // Only a stored playbook can have lists with nothing in common. It was planned by the last one.
+        // Disjoint lists occur only in a stored plan, which was made with the included playbook's list.
         purposes = sharedPurposes(with: other) ?? other.purposes
         distributions = Self.shared(distributions, other.distributions) ?? other.distributions
         systems = Self.shared(systems, other.systems) ?? other.systems

@@ -5,7 +5,7 @@ import Support
 
 extension Plan {
     /// Adds the work between the waves: etcd snapshots, run-once playbook steps, and the maintenance of machines that
-    /// are no Nodes.
+    /// have no Node object.
     ///
     /// - Throws: ``UserError`` if a step needs a control-plane node, and the cluster has none.
     package mutating func addTasks(of playbook: Playbook, in cluster: Cluster) throws {
@@ -67,7 +67,7 @@ extension Plan {
 
     package var hasEtcdSnapshot: Bool { tasks.contains { $0.name == EtcdSnapshot.taskName } }
 
-    /// Refuses a plan that would upgrade the control plane without a snapshot, as one of an earlier release can.
+    /// Refuses a plan that would upgrade the control plane without an etcd snapshot.
     package func requireEtcdSnapshot(with work: PlaybookWithInputs, in cluster: Cluster) throws {
         guard !hasEtcdSnapshot, upgradesControlPlane(of: cluster, to: nil),
             EtcdSnapshot.isNeeded(with: work.playbook, inputs: work.inputs)

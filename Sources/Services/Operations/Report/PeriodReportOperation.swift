@@ -18,8 +18,8 @@ package struct PeriodReportOperation: Sendable {
     package var workloads: [String] = []
     package var nodes: [String] = []
     package var hasEvidence = false
-    /// True to show only the customer's workloads, if the settings name a customer. They are those of `workloads`, or
-    /// else those that have an objective.
+    /// True to limit the report to the configured customer's workloads: those in `workloads`, or by default those
+    /// with an objective.
     package var isForCustomer = false
     package var prometheus = PrometheusHistoryReader()
 
