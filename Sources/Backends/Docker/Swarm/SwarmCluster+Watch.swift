@@ -9,21 +9,24 @@ extension SwarmCluster {
     private static let watchTimeout: Duration = .seconds(5)
 
     package func snapshot() async throws -> Cluster {
-        var state = try await state()
-        state.hasHealthCheckByImage = try await readImageHealthChecks(of: state.services)
-        return SwarmSnapshotBuilder(state).cluster()
+        // The user may have pulled a missing image since.
+        imageCache.withLock { $0 = $0.filter { $0.value != nil } }
+        return SwarmSnapshotBuilder(try await addingImages(to: state())).cluster()
     }
 
-    /// Reads whether each image has a health check, because the service's spec does not show a health check from the
-    /// image. Images are immutable, so the result is cached.
-    private func readImageHealthChecks(of services: [SwarmService]) async throws -> [String: Bool] {
-        let images = Set(services.filter { $0.mode != .job && $0.hasHealthCheck == nil }.map(\.image))
-        for image in images.subtracting(imageChecks.withLock { $0.keys }).sorted() where !image.isEmpty {
-            guard let seen = try await read("/images/\(image)/json") else { continue }
-            let isChecked = SwarmService.isHealthCheckEnabled(seen["Config"]["Healthcheck"]) ?? false
-            imageChecks.withLock { $0[image] = isChecked }
+    /// The spec of a service shows neither the health check nor the volumes of its image.
+    private func addingImages(
+        to state: SwarmState,
+        timeout: Duration = SwarmManagerClient.defaultTimeout
+    ) async throws -> SwarmState {
+        let references = Set(state.services.filter(\.isReplicated).map(\.image))
+        for reference in references.subtracting(imageCache.withLock { $0.keys }).sorted() where !reference.isEmpty {
+            let image = try await read("/images/\(reference)/json", timeout: timeout).map { SwarmImage(json: $0) }
+            imageCache.withLock { $0[reference] = .some(image) }
         }
-        return imageChecks.withLock { $0 }
+        var state = state
+        state.images = imageCache.withLock { $0.compactMapValues(\.self) }
+        return state
     }
 
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
@@ -34,7 +37,7 @@ extension SwarmCluster {
         let polling = ClusterPoller(every: .seconds(1), time: time)
         while true {
             try await polling.poll(emitting: emit) { publish in
-                let state = try await state(timeout: Self.watchTimeout)
+                let state = try await addingImages(to: state(timeout: Self.watchTimeout), timeout: Self.watchTimeout)
                 let cluster = SwarmSnapshotBuilder(state).cluster()
                 lastSnapshot.withLock { $0 = cluster }
                 publish(cluster)

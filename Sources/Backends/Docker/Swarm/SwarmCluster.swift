@@ -21,8 +21,8 @@ package final class SwarmCluster: Sendable {
     let stalledServices = Mutex<Set<String>>([])
     /// When Evenkeel began to wait for each uncordoned host. `hostReturnTimeout` counts from this time.
     let returningSince = Mutex<[String: Instant]>([:])
-    /// A cache of whether each image has a health check.
-    let imageChecks = Mutex<[String: Bool]>([:])
+    /// The inspected images by reference. The value is nil for one that the manager did not have.
+    let imageCache = Mutex<[String: SwarmImage?]>([:])
     /// If true, all code that waits for tasks or hosts must stop at once.
     let areWaitsCancelled = Atomic<Bool>(false)
     /// The most recent task move of each service: the host that the tasks had to leave, and the start time.

@@ -3,6 +3,7 @@ import ClusterModel
 import Foundation
 import HTTP
 import Support
+import Synchronization
 import Testing
 
 @testable import Docker
@@ -62,6 +63,29 @@ struct RealSwarmTests {
         #expect(try await cluster.read("/services/\(service)")?["Spec"] == spec)
         let host = try #require(try await cluster.host(named: "w1"))
         #expect(host.availability == .active && host.labels.isEmpty)
+        #expect(try await cluster.api.exchange(.DELETE, "/services/\(service)").isSuccess)
+        await cluster.shutdown()
+    }
+
+    @Test func `the snapshot and the watch see the data in a volume of the image`() async throws {
+        let cluster = try await SwarmLab.connect("m1")
+        func post(_ path: String, _ body: String) async throws -> JSONValue {
+            let answer = try await cluster.api.exchange(.POST, path, Data(body.utf8))
+            try #require(answer.isSuccess, "\(answer.message)")
+            return try JSONValue(answer.body)
+        }
+        let container = try await post("/containers/create", #"{"Image": "lab/app"}"#)["Id"].text
+        _ = try await post("/commit?container=\(container)&repo=lab/database", #"{"Volumes": {"/var/lib/mysql": {}}}"#)
+        let spec = #"""
+            {"Name": "database", "TaskTemplate": {"ContainerSpec": {"Image": "lab/database", "Env": ["START=0"]},
+             "Placement": {"Constraints": ["node.hostname==m1"]}}}
+            """#
+        let service = try await post("/services/create", spec)["ID"].text
+        try await until("the database runs") { try await tasks(service, cluster).contains { $0.state == .running } }
+        func losses(in seen: Cluster) -> [DataLoss] { seen.pods.flatMap(seen.dataLosses(onEvicting:)) }
+        for try await _ in cluster.observe() where cluster.lastSnapshot.withLock({ $0 != nil }) { break }
+        #expect(cluster.lastSnapshot.withLock { $0 }.map(losses) == [.emptyDir("/var/lib/mysql")])
+        #expect(losses(in: try await cluster.snapshot()) == [.emptyDir("/var/lib/mysql")])
         #expect(try await cluster.api.exchange(.DELETE, "/services/\(service)").isSuccess)
         await cluster.shutdown()
     }

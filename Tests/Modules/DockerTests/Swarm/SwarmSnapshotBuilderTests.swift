@@ -58,7 +58,7 @@ struct SwarmSnapshotBuilderTests {
             spec["TaskTemplate"]["ContainerSpec"]["Image"] = .string("shop/web:7")
         }
         state.services.removeAll { $0.name != "web" }
-        state.hasHealthCheckByImage["shop/web:7"] = isImageChecked
+        state.images["shop/web:7"] = isImageChecked.map { SwarmImage(hasHealthCheck: $0) }
         #expect(warnings(state).contains { $0.hasPrefix("web has no health check: requests may fail") } == isWarned)
     }
 

@@ -125,6 +125,49 @@ struct TaskMoveStrategyTests {
         #expect(try lossesOfWeb(in: cluster(mount)) == losses)
     }
 
+    private func cluster(image reference: String, volumes: [String]?, tmpfsAt targets: [String]) throws -> Cluster {
+        var state = try RecordedSwarm.state().changing("web") { spec in
+            spec["TaskTemplate"]["ContainerSpec"]["Image"] = .string(reference)
+            spec["TaskTemplate"]["ContainerSpec"]["Mounts"] = .array(targets.map { Self.mount("tmpfs", "", at: $0) })
+        }
+        state.services.removeAll { $0.name != "web" }
+        state.images[reference] = volumes.map { SwarmImage(volumes: $0) }
+        return SwarmSnapshotBuilder(state).cluster()
+    }
+
+    @Test(
+        arguments: [
+            (["/var/lib/mysql"], [], "/var/lib/mysql"), (["/var/lib/mysql"], ["/var/lib/mysql/"], nil),
+            (["/var/lib/mysql"], ["/var/lib"], "/var/lib/mysql"), (["/data/configdb", "/data/db"], [], "/data/db"),
+            (["/tmp", "/var/cache/nginx"], [], nil),
+        ] as [([String], [String], String?)]
+    )
+    func `a move loses the volumes of the image, unless the service mounts that very path`(
+        _ volumes: [String],
+        _ targets: [String],
+        _ lost: String?
+    ) throws {
+        let cluster = try cluster(image: "shop/web:7", volumes: volumes, tmpfsAt: targets)
+        #expect(try lossesOfWeb(in: cluster) == (lost.map { [.emptyDir($0)] } ?? []))
+        #expect(!cluster.notes.contains { "\($0)".contains("were not checked") })
+    }
+
+    @Test(
+        arguments: [
+            ("mirror:5000/library/postgres:17@sha256:0a", [], "/var/lib/postgresql/data"),
+            ("postgres:18", ["/var/lib/postgresql"], nil), ("shop/web:7", [], nil),
+        ] as [(String, [String], String?)]
+    )
+    func `an image that the manager lacks is not checked, but an official database still blocks`(
+        _ reference: String,
+        _ targets: [String],
+        _ lost: String?
+    ) throws {
+        let cluster = try cluster(image: reference, volumes: nil, tmpfsAt: targets)
+        #expect(try lossesOfWeb(in: cluster) == (lost.map { [.emptyDir($0)] } ?? []))
+        #expect(cluster.notes.contains { "\($0)".contains("volumes of web were not checked") })
+    }
+
     @Test func `a bind mount loses nothing if a label decides the move, or the task cannot move`() throws {
         let mount = Self.mount("bind", "/srv/pg")
         for label in ["stay", "stop-first"] {

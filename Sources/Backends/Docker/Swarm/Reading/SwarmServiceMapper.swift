@@ -8,8 +8,9 @@ struct SwarmServiceMapper {
     private let requests: ResourceAmounts
     private let moveStrategy: TaskMoveStrategy
     private let risks: [EvictionRisk]
+    private let anonymousFolder: EmptyDirFolder?
 
-    init(_ service: SwarmService, _ nodes: [Node], _ placement: SwarmPlacementRules) {
+    init(_ service: SwarmService, _ nodes: [Node], _ placement: SwarmPlacementRules, image: SwarmImage?) {
         self.service = service
         qualifiedName = service.qualifiedName
         affinity = placement.affinity(of: service)
@@ -24,6 +25,8 @@ struct SwarmServiceMapper {
         if service.maxReplicas > 0 { requests.extended[service.taskLimitResource] = 1 }
         self.requests = requests
         risks = SwarmServiceEvictionRisks(service, affinity, nodes).risks
+        let folders = (service.mounts + service.volumes(fromImage: image)).compactMap(\.anonymousFolder)
+        anonymousFolder = folders.first { $0.content == .data } ?? folders.first
     }
 
     var workload: Workload {
@@ -101,7 +104,6 @@ struct SwarmServiceMapper {
         // Name the pod as `docker ps` names the container, but shorter. The task ID is needed, because an old and a new
         // task can briefly have the same slot (replica number).
         let number = task.slot > 0 ? "\(task.slot)" : node ?? "0"
-        let folder = service.mounts.compactMap(\.anonymousFolder).first
         var pod = Pod(
             id: PodID(namespace: qualifiedName.namespace, name: "\(qualifiedName.name).\(number).\(task.id.prefix(8))"),
             uid: task.id,
@@ -114,11 +116,11 @@ struct SwarmServiceMapper {
             owner: OwnerReference(kind: service.kind, name: qualifiedName.name, uid: service.id),
             workload: service.workload,
             nodeAffinity: affinity(on: node),
-            hasEmptyDir: folder != nil,
+            hasEmptyDir: anonymousFolder != nil,
             hostPorts: service.hostPorts,
             claims: claims
         )
-        pod.emptyDirFolder = folder
+        pod.emptyDirFolder = anonymousFolder
         pod.hostFolder = boundDataFolder
         pod.evictionRisks = risks
         pod.startsFirst = moveStrategy == .startFirst

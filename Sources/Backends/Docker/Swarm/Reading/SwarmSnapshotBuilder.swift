@@ -17,7 +17,7 @@ struct SwarmSnapshotBuilder {
     func cluster() -> Cluster {
         let placement = SwarmPlacementRules(nodes, state)
         let services = Dictionary(
-            state.services.map { ($0.id, SwarmServiceMapper($0, nodes, placement)) },
+            state.services.map { ($0.id, SwarmServiceMapper($0, nodes, placement, image: state.images[$0.image])) },
             uniquingKeysWith: { $1 }
         )
         var pods: [Pod] = []

@@ -6,8 +6,8 @@ struct SwarmState: Hashable, Sendable {
     var tasks: [SwarmTask]
     /// The response of `GET /swarm`.
     var swarm: JSONValue = .null
-    /// Covers only the images on the Swarm manager that Evenkeel asked.
-    var hasHealthCheckByImage: [String: Bool] = [:]
+    /// By reference. Covers only the images on the Swarm manager that Evenkeel asked.
+    var images: [String: SwarmImage] = [:]
 
     var hosts: SwarmNodeNameLookup { SwarmNodeNameLookup(nodes) }
     var hasAutolock: Bool { swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"].isTrue }

@@ -19,6 +19,7 @@ struct SwarmWarnings {
             service.isReplicated && TaskMoveStrategy(of: service) != .stay && placement.allowsSeveralHosts(service)
         }
         warnAboutHealthChecks(of: moving, state)
+        warnAboutUninspectedImages(of: moving.filter { state.images[$0.image] == nil })
         warnAboutRollbacks(of: moving)
         for service in state.services.sorted(by: { $0.name < $1.name }) { warnAboutLabels(of: service) }
     }
@@ -32,14 +33,26 @@ struct SwarmWarnings {
 
     /// Warns about services without a health check. Swarm then stops an old task before the new one can serve.
     private mutating func warnAboutHealthChecks(of services: [SwarmService], _ state: SwarmState) {
-        let unchecked = services.filter { !($0.hasHealthCheck ?? state.hasHealthCheckByImage[$0.image] ?? false) }
+        let unchecked = services.filter { !($0.hasHealthCheck ?? state.images[$0.image]?.hasHealthCheck ?? false) }
         guard let names = Self.list(unchecked) else { return }
-        let isUnsure = unchecked.contains { $0.hasHealthCheck == nil && state.hasHealthCheckByImage[$0.image] == nil }
+        let isUnsure = unchecked.contains { $0.hasHealthCheck == nil && state.images[$0.image] == nil }
         notes.append(
             .remark(
                 "\(names) \(unchecked.count == 1 ? "has" : "have") no health check\(isUnsure ? ", unless the image has one" : "")"
                     + ": requests may fail while a task moves, as the old one stops before the new one can serve",
                 fix: "give each a health check: `docker service update --health-cmd COMMAND \(unchecked[0].name)`",
+                isWarning: true
+            )
+        )
+    }
+
+    private mutating func warnAboutUninspectedImages(of services: [SwarmService]) {
+        guard let names = Self.list(services) else { return }
+        notes.append(
+            .remark(
+                "the anonymous volumes of \(names) were not checked, because the manager does not have the image: a task that "
+                    + "moves loses their data",
+                fix: "on the manager, run `docker pull \(services[0].image)`, and plan again",
                 isWarning: true
             )
         )
