@@ -34,9 +34,14 @@ struct SimulatedDesk {
         orders.append(try file(order, for: sites.map(recipient), at: now))
     }
 
-    mutating func deliver(_ statuses: [RemoteSiteStatus], isDryRun: Bool, now: Instant) throws -> [SimulatedSites.File]
-    {
-        let order = try #require(orders.last)
+    /// - Parameter number: of the order. Nil for the last one.
+    mutating func deliver(
+        _ statuses: [RemoteSiteStatus],
+        order number: Int? = nil,
+        isDryRun: Bool,
+        now: Instant
+    ) throws -> [SimulatedSites.File] {
+        let order = orders[number ?? orders.count - 1]
         let known = record.begin(statuses, now: now)
         let holds = record.remember(staged: order, isRefused: false, now: now)
         let decision = StageDecision(order, statuses: known, isDryRun: isDryRun, record: &record, now: now)

@@ -159,6 +159,19 @@ struct StageRuleTests {
         #expect(world.sites[1].agent.state.stagedOrders.map(\.progress.state) == [.cancelled, .ready])
     }
 
+    @Test func `a replaced order that is delivered again does not start at a site that the new order dropped`() throws {
+        let world = try SimulatedSites(stages: [2])
+        let statuses = RemoteSiteStatus.all(world.sites.compactMap(\.reportAtDesk), damaged: [:], now: world.now)
+        var desk = SimulatedDesk()
+        for (seconds, sites) in [world.sites, [world.sites[0]]].enumerated() {
+            try desk.makeOrder(for: sites, now: world.now + .seconds(seconds))
+            _ = try desk.deliver(statuses, isDryRun: true, now: world.now + .seconds(seconds))
+        }
+        _ = try desk.deliver(statuses, order: 0, isDryRun: false, now: world.now + .seconds(2))
+        #expect(desk.decision?.sites.map(\.state) == ["cancelled", "cancelled"])
+        #expect(desk.decision?.signals.map(\.instruction) == [.hold, .hold])
+    }
+
     @Test func `a site that falls silent with a permission holds its own stage, also before it has reported its run`()
         throws
     {

@@ -69,7 +69,9 @@ struct DeskRecord: Codable {
             return orders.filter { $0.value.madeAt < order.madeAt && !$0.value.hasBegun }.keys.sorted()
         }
 
-        func isReplaced(_ digest: String) -> Bool { orders.keys.contains { orders(replacedBy: $0).contains(digest) } }
+        fileprivate func isReplaced(_ digest: String) -> Bool {
+            orders.keys.contains { orders(replacedBy: $0).contains(digest) }
+        }
     }
 
     /// By the site's name and the ID of its cluster.
@@ -154,6 +156,12 @@ struct DeskRecord: Codable {
             }
         }
         return holds(now: now) { site, digest in site.orders[digest].map { replaced.contains($0.id) } == true }
+    }
+
+    /// True if a newer order has replaced this one at any of its sites. It then starts at none, also not at a site that
+    /// the newer order has dropped.
+    func isReplaced(order id: String) -> Bool {
+        sites.values.contains { site in site.orders.contains { $0.value.id == id && site.isReplaced($0.key) } }
     }
 
     /// Returns a hold for each order that a stop holds, at all its sites.

@@ -28,7 +28,7 @@ package struct StageDecision {
         let (order, recipients) = (file.order, file.order.sites ?? [])
         let stageCount = order.stageCount
         for site in recipients { record.update(file.digest(at: site.name), at: site, from: statuses[site.name]) }
-        let known = record
+        let (known, isReplaced) = (record, record.isReplaced(order: file.text.digest))
         let sites = recipients.map { site in
             let wait = site.stage < stageCount ? order.staged?.waitSeconds ?? 0 : 0
             return StagedSite(
@@ -36,6 +36,7 @@ package struct StageDecision {
                 of: file,
                 statuses[site.name],
                 known: known[site],
+                isReplaced: isReplaced,
                 refusal: refusals[site.name],
                 wait: wait,
                 now: now

@@ -29,6 +29,7 @@ package struct StagedSite {
         of file: WorkOrderFile,
         _ status: RemoteSiteStatus?,
         known: DeskRecord.Site,
+        isReplaced: Bool,
         refusal: LocalizableMessage?,
         wait: Int,
         now: Instant
@@ -63,7 +64,7 @@ package struct StagedSite {
             return
         }
 
-        if known.isReplaced(digest) {
+        if isReplaced {
             (state, reasons, needsPerson) = ("cancelled", ["a newer order has replaced it"], true)
         } else if let stop = known.stop(of: digest) {
             let advice: LocalizableMessage =
