@@ -23,7 +23,7 @@ PYTHON_SCRIPTS = $(shell $(FOR_EACH_FILE) awk 'FILENAME ~ /\.py$$/ || /^\043!.*p
 # The libraries that a release links statically. The linker gets a folder that has only their static archives.
 ARCHIVES := ssh2 sqlite3 ssl crypto z stdc++
 
-.PHONY: help setup build demo test-packages test-build test slow slow-status thorough compatibility smoke e2e conformance \
+.PHONY: help setup build demo test-packages test-build test slow slow-status thorough smoke e2e conformance \
   deflake mutations soak bench program release install uninstall packages test-installation publish format lint
 
 help: ## Show this list
@@ -68,11 +68,11 @@ slow-status: ## List the slow tests, with their occasions, minutes, needs and su
 thorough:
 	@$(SLOW) run playbooks thorough manual demo
 
-compatibility deflake mutations soak:
+deflake mutations soak:
 	@$(SLOW) run $@
 
 conformance:
-	@$(SLOW) run control-plane playbooks thorough manual demo compatibility programs docker packages
+	@$(SLOW) run control-plane playbooks thorough manual demo programs docker packages
 
 smoke:
 	@$(SLOW) run demo docker/compose control-plane/full-runs/newest

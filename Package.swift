@@ -101,7 +101,7 @@ let package = Package(
             embedded: ["add-ons.json", "kubernetes.json"]
         ),
         module("Core/Planning", ["ClusterModel", "KubernetesReleases"]),
-        module("Core/Rollout", ["ClusterModel", "Planning"]),
+        module("Core/Rollout", ["Availability", "ClusterModel", "Planning"]),
         module("Core/Availability", ["ClusterModel"]),
 
         systemLibrary("CLibCrypto", pkgConfig: "libcrypto", debianPackage: "libssl-dev"),
@@ -243,8 +243,8 @@ let package = Package(
         tests(
             "Modules/ExecutionTests",
             [
-                "BackendAPI", "ClusterModel", "Config", "Execution", "Planning", "Rollout", "Simulation", "Support",
-                "TestClocks", "TestSupport",
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "Operations", "Planning",
+                "Reporting", "Rollout", "Simulation", "Support", "TestClocks", "TestSupport",
             ]
         ),
         tests("Modules/HTTPTests", ["HTTP", "TestServers", nioHTTP1]),
@@ -278,8 +278,7 @@ let package = Package(
             "Modules/RemoteAgentTests",
             [
                 "BackendAPI", "ClusterModel", "Execution", "Operations", "Planning", "RemoteAgent", "Reporting",
-                "Support",
-                "TestSupport", subprocess, systemPackage,
+                "Rollout", "Support", "TestSupport", subprocess, systemPackage,
             ]
         ),
         tests(
@@ -287,7 +286,7 @@ let package = Package(
             ["Availability", "ClusterModel", "Planning", "Reporting", "Rollout", "TestSupport"],
             data: ["Golden"]
         ),
-        tests("Modules/RolloutTests", ["ClusterModel", "Planning", "Rollout"]),
+        tests("Modules/RolloutTests", ["Availability", "ClusterModel", "Planning", "Rollout"]),
         tests(
             "Modules/SSHTests",
             ["LibCrypto", "SSH", "TestServers", "TestSupport", nioCore, nioPosix],

@@ -32,7 +32,7 @@ extension BenchmarkSection {
             throw CocoaError(.fileReadCorruptFile)
         }
         let page = try await BenchmarkMeasurement.measuring("the same as HTML", count: 1) {
-            if let report { _ = HTMLReportPage.render(report, language: .en) }
+            if let report { _ = Document(report, language: .en).html }
         }
         return [written, month, page]
     }

@@ -125,7 +125,7 @@ rules:
   resources: [leases]
   resourceNames: [evenkeel]
   verbs: [get, update]
-# Optional: the state of a run, so that another machine can take over. Without it, only this machine can resume.
+# Optional: the state of a run, for `status` and `watch` on other machines, and for a takeover.
 - apiGroups: [""]
   resources: [configmaps]
   verbs: [create]

@@ -159,7 +159,3 @@ class ProjectListTests(unittest.TestCase):
         program = "from cases import CASES\nfor case in CASES: print(f'e2e/{case.name}')"
         cases = subprocess.check_output(["python3", "-B", "-c", program], cwd=self.project / "Tests/Lab/kubeadm", text=True)
         self.assertCountEqual([test.name for test in self.tests if test.is_named("e2e")], cases.split())
-
-    def test_the_list_has_every_earlier_release(self) -> None:
-        releases = [f"compatibility/{folder.name}" for folder in (self.project / "Tests/Fixtures/Released").iterdir()]
-        self.assertCountEqual([test.name for test in self.tests if test.is_named("compatibility")], releases)

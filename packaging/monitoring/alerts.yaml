@@ -6,7 +6,7 @@ groups:
   rules:
   # At this rate, an hour spends 2 % of the error budget of 30 days.
   - alert: EvenkeelErrorBudgetBurnsFast
-    expr: max by (cluster, objective, target) (evenkeel_objective_felt_burn_rate{window="3600s"}) > 14.4
+    expr: max by (cluster, objective, target) (evenkeel_error_budget_burn_rate{window="3600s"}) > 14.4
     for: 2m
     labels: {severity: critical}
     annotations:
@@ -15,7 +15,7 @@ groups:
 
   # At this rate, a day spends 10 % of the error budget of 30 days.
   - alert: EvenkeelErrorBudgetBurnsSlowly
-    expr: max by (cluster, objective, target) (evenkeel_objective_felt_burn_rate{window="86400s"}) > 3
+    expr: max by (cluster, objective, target) (evenkeel_error_budget_burn_rate{window="86400s"}) > 3
     for: 15m
     labels: {severity: warning}
     annotations:
@@ -23,7 +23,7 @@ groups:
       description: "Run `evenkeel report --last 1d` to see the incidents and their causes."
 
   - alert: EvenkeelObjectiveMissed
-    expr: min by (cluster, objective, target) (evenkeel_objective_felt_met{exclusions="applied"}) == 0
+    expr: min by (cluster, objective, target) (evenkeel_objective_met{exclusions="applied"}) == 0
     for: 5m
     labels: {severity: warning}
     annotations:

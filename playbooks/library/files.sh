@@ -69,12 +69,9 @@ in_parallel() (
   done
 )
 
-# Prints the resolved PACKAGE_DIR. Falls back to the default of earlier versions if only that folder exists.
+# Prints the resolved PACKAGE_DIR.
 package_folder() {
-  if [ "$PACKAGE_DIR" = /var/lib/evenkeel/packages ] && [ ! -e "$PACKAGE_DIR" ] && [ -d /var/tmp/evenkeel ] &&
-    [ ! -d "${EVENKEEL_UPLOADS:-}$PACKAGE_DIR" ]; then
-    readlink -f /var/tmp/evenkeel
-  elif [ -e "$PACKAGE_DIR" ]; then
+  if [ -e "$PACKAGE_DIR" ]; then
     readlink -f "$PACKAGE_DIR"
   else
     printf '%s\n' "$PACKAGE_DIR"

@@ -254,14 +254,14 @@ trusted_update() {
   done
 }
 
-# Another minor of containerd has other defaults. A copy of an older playbook does not include runtimes.sh.
+# Another minor of containerd has other defaults.
 check_containerd_update() (
   update=$(sed -En 's/^install (containerd(\.io)? )/\1/p' "$scratch/changes" | head -n 1)
   [ -n "$update" ] || exit 0
   old=$(package_minor "$(installed_version "${update% *}")") new=$(package_minor "${update#* }")
   [ "$old" != "$new" ] && [ "${old%.*}" = "${new%.*}" ] || exit 0
   file=$(trusted_update "${update% *}" "${update#* }" | head -n 1)
-  if [ -n "$file" ] && command -v check_containerd_of >/dev/null; then
+  if [ -n "$file" ]; then
     make_work_folder
     check_containerd_of "$file"
   else

@@ -34,12 +34,6 @@ static const EmbeddedPlaybookFile files[] = {
     {"kubeadm-upgrade-helm.yaml", (const unsigned char[]){
 #embed "../../../playbooks/kubeadm-upgrade-helm.yaml" suffix(, 0)
     }},
-    {"kubeadm-upgrade-rpm.yaml", (const unsigned char[]){
-#embed "../../../playbooks/kubeadm-upgrade-rpm.yaml" suffix(, 0)
-    }},
-    {"kubeadm-upgrade-two-step.yaml", (const unsigned char[]){
-#embed "../../../playbooks/kubeadm-upgrade-two-step.yaml" suffix(, 0)
-    }},
     {"kubeadm-upgrade.yaml", (const unsigned char[]){
 #embed "../../../playbooks/kubeadm-upgrade.yaml" suffix(, 0)
     }},
@@ -48,9 +42,6 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"node-replace.yaml", (const unsigned char[]){
 #embed "../../../playbooks/node-replace.yaml" suffix(, 0)
-    }},
-    {"os-patch-rpm.yaml", (const unsigned char[]){
-#embed "../../../playbooks/os-patch-rpm.yaml" suffix(, 0)
     }},
     {"os-patch.yaml", (const unsigned char[]){
 #embed "../../../playbooks/os-patch.yaml" suffix(, 0)

@@ -54,7 +54,7 @@ package struct AvailabilityTotals: Hashable, Sendable {
         observed = own.observedPeriods(in: window).duration
         let planned = own.plannedOutages(until: window.end, by: maintenance)
         plannedDowntime = planned.compactMap { $0.intersection(window) }.flatMap { own.downPeriods(in: $0) }.duration
-        add(own.outages(in: window), planned: planned)
+        replaceOutages(by: own.outages(in: window).map { ($0, $0.isPlanned(in: planned)) })
         for delay in own.detectionDelays(in: window) {
             undetected += delay
             detections += 1
@@ -74,12 +74,15 @@ package struct AvailabilityTotals: Hashable, Sendable {
         return below.planned(by: maintenance).compactMap { $0.intersection(window) }.duration
     }
 
-    private mutating func add(_ outages: [Outage], planned: [TimeRange]) {
-        for outage in outages {
+    /// Sets the downtime, and all counts and mean times of outages.
+    ///
+    /// - Parameter outages: the earliest first.
+    package mutating func replaceOutages(by outages: [(outage: Outage, isPlanned: Bool)]) {
+        (downtime, self.outages, plannedOutages) = (.zero, outages.count, outages.count(where: \.isPlanned))
+        (totalRepairTime, repairCount, plannedRepairTime, plannedRepairCount) = (.zero, 0, .zero, 0)
+        (betweenFailures, failurePairs) = (.zero, 0)
+        for (outage, isPlanned) in outages {
             downtime += outage.downtime
-            self.outages += 1
-            let isPlanned = outage.isPlanned(in: planned)
-            plannedOutages += isPlanned ? 1 : 0
             guard let repair = outage.repairTime else { continue }
             totalRepairTime += repair
             repairCount += 1
@@ -87,7 +90,7 @@ package struct AvailabilityTotals: Hashable, Sendable {
             plannedRepairCount += isPlanned ? 1 : 0
         }
         for (earlier, later) in zip(outages, outages.dropFirst()) {
-            betweenFailures += later.start.since(earlier.start)
+            betweenFailures += later.outage.start.since(earlier.outage.start)
             failurePairs += 1
         }
     }

@@ -10,21 +10,6 @@ extension HealthTimeline {
         let outages = outages(in: TimeRange(from: first, to: end))
         return outages.map { TimeRange(from: $0.start, to: $0.end) }.planned(by: maintenance)
     }
-
-    /// Returns the outages in `window`, without the downtime that is attributed to planned maintenance.
-    package func unplannedOutages(in window: TimeRange, maintenance: [TimeRange]) -> [Outage] {
-        let planned = plannedOutages(until: window.end, by: maintenance)
-        return outages(in: window).compactMap { outage in
-            guard let part = planned.first(where: { $0.start <= outage.start && outage.start < $0.end }) else {
-                return outage
-            }
-            if outage.end <= part.end { return nil }
-            var rest = outage
-            rest.start = part.end
-            rest.downtime = downPeriods(in: TimeRange(from: part.end, to: outage.end)).duration
-            return rest
-        }
-    }
 }
 
 extension Outage {

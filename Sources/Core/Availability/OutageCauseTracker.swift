@@ -23,7 +23,14 @@ package struct OutageCauseTracker: Sendable {
     package mutating func apply(_ change: ClusterChange) {
         switch change {
         case .node(let node):
-            set(WorkloadPodStates.NodeState(isReady: node.ready, isCordoned: node.unschedulable), of: node.name)
+            set(
+                WorkloadPodStates.NodeState(
+                    isReady: node.ready,
+                    isCordoned: node.unschedulable,
+                    isCordonedByEvenkeel: node.cordonOwner != nil
+                ),
+                of: node.name
+            )
         case .nodeGone(let name): set(nil, of: name)
         case .pod(let pod):
             if owners[pod.id] != pod.workload { remove(pod.id, uid: nil) }

@@ -5,6 +5,7 @@ struct WorkloadPodStates: Sendable {
     struct NodeState: Hashable, Sendable {
         var isReady: Bool
         var isCordoned: Bool
+        var isCordonedByEvenkeel: Bool
     }
 
     private struct PodState: Sendable {
@@ -90,7 +91,12 @@ struct WorkloadPodStates: Sendable {
                 reasons.append(OutageReason(.rollout))
             }
             if lost.node?.isCordoned == true {
-                reasons.append(OutageReason(.otherDrain, subject: lost.state.node))
+                reasons.append(
+                    OutageReason(
+                        lost.node?.isCordonedByEvenkeel == true ? .eviction : .otherDrain,
+                        subject: lost.state.node
+                    )
+                )
             } else if lost.state.isDeleted {
                 reasons.append(OutageReason(.podDeleted))
             }

@@ -3,7 +3,7 @@ package import ClusterModel
 /// An existing cordon normally keeps a node out of a plan. These waivers make an exception if the plan's author set the
 /// cordon.
 extension Waiver {
-    private static let ownCordonReason = " has cordoned it, and makes this plan"
+    static let ownCordonReason = " has cordoned it, and makes this plan"
 
     package static func ownCordon(of node: String, by owner: String, expires: Instant) -> Waiver {
         Waiver(
@@ -13,12 +13,6 @@ extension Waiver {
             expires: expires,
             cordonOwner: owner
         )
-    }
-
-    /// Returns who cordoned the node. Older Evenkeel releases stored this name only in the waiver's `reason` text.
-    static func cordonOwner(of rule: Finding.Rule, inReason reason: String) -> String? {
-        guard rule == .externalCordon, reason.hasSuffix(ownCordonReason) else { return nil }
-        return String(reason.dropLast(ownCordonReason.count))
     }
 
     /// True if this waiver accepts the cordon that the user `owner` has set on `node`.

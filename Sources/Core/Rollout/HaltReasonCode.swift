@@ -1,4 +1,4 @@
-package import ClusterModel
+import ClusterModel
 
 /// The reason why a run has halted, as a code that commands and reports can evaluate. The journal stores the raw values
 /// of the cases.
@@ -16,18 +16,6 @@ package enum HaltReasonCode: String, Hashable, Sendable, Codable {
     case interrupted
     case other
 
-    /// Reads the halt reason from the journal's code and text.
-    ///
-    /// Older releases stored no code, or stored `other` for an interrupted run. For those, the reason is read from the
-    /// text. Only an exact match counts, because the text can contain any playbook output.
-    package init(stored: HaltReasonCode?, reason text: LocalizableMessage) {
-        let wave = text.description.split(separator: " ").dropFirst().first.flatMap { Int($0) }
-        if text == "interrupted" {
-            self = .interrupted
-        } else if let stored {
-            self = stored
-        } else {
-            self = wave.map { "wave \($0) is done, and the run was to end there" } == text ? .lastWave : .other
-        }
-    }
+    /// True if the halt was asked for or scheduled.
+    package var isPlanned: Bool { self == .lastWave || self == .awaitsWindow || self == .interrupted }
 }

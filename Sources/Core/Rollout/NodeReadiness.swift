@@ -104,3 +104,9 @@ extension Taint {
         return key.hasPrefix("readiness.k8s.io/") || keywords.contains { key.lowercased().contains($0) }
     }
 }
+
+extension NodeReadiness {
+    func hasControlPlanePods(on node: String) -> Bool {
+        staticPods.contains { !ControlPlane.Components(of: Pod(id: $0, node: node, isMirror: true)).isEmpty }
+    }
+}

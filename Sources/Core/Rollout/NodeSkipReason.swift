@@ -93,21 +93,6 @@ package enum SkipReasonCode: String, Hashable, Sendable, Codable {
     /// The node was skipped for any other reason, and still needs its maintenance.
     case other
 
-    /// Derives the code from the reason's text, because older releases stored only the text. The text might end with
-    /// any webhook message, so only its start is compared.
-    package init(legacyReason text: LocalizableMessage) {
-        let words = text.description.split(separator: " ")
-        if text == NodeSkipReason.gone.text {
-            self = .gone
-        } else if text == NodeSkipReason.notNeeded.text {
-            self = .notNeeded
-        } else if words.count == 4, Version(String(words[2])) != nil, text == "is at \(words[2]) already" {
-            self = .atVersion
-        } else {
-            self = text.description.hasPrefix("\(NodeSkipReason.unreachable("").text)") ? .unreachable : .other
-        }
-    }
-
     /// True if the skipped node needs no maintenance.
     package var leavesNothingToDo: Bool { [.gone, .notNeeded, .atVersion].contains(self) }
 

@@ -122,9 +122,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// Records who asked the run to stop. The event `interrupted` comes next. `user` is `USER@HOST`, or names a signed
     /// instruction for `evenkeel agent`. It is nil if unknown.
     case stopRequested(by: StopRequester, user: String?)
-    /// The run has halted: no action is in progress, and none will start. `code` is nil only in journals of older
-    /// releases.
-    case halted(reason: LocalizableMessage, code: HaltReasonCode? = .other)
+    /// The run has halted: no action is in progress, and none will start.
+    case halted(reason: LocalizableMessage, code: HaltReasonCode = .other)
     case resumed
     case finished
     /// An Evenkeel process has started or resumed the run. The value records the user, the Evenkeel version and the
@@ -155,8 +154,8 @@ package enum RunEvent: Hashable, Sendable, Codable {
     /// The cluster has changed and no longer matches the plan. The run stops, because the user's settings say to halt
     /// instead of planning again.
     case drifted(reason: LocalizableMessage)
-    /// The run continues without the node. `code` is nil only in journals of older releases.
-    case skipped(node: String, reason: LocalizableMessage, code: SkipReasonCode? = .other)
+    /// The run continues without the node.
+    case skipped(node: String, reason: LocalizableMessage, code: SkipReasonCode = .other)
     /// After the last wave, a pod is about to move to an emptier node. Also records how full the nodes are before the
     /// move.
     case relocating(PodMoveForRebalancing, NodeUtilizationRange)
@@ -290,6 +289,38 @@ extension RunEvent {
         if case .sessionStarted(let session) = self { session } else { nil }
     }
 
+    /// True for the last event of a process.
+    package var endsProcess: Bool {
+        switch self {
+        case .finished, .halted, .aborted: true
+        default: false
+        }
+    }
+
+    /// True if the run has returned the event's node, or goes on without it.
+    package var endsWorkOnNode: Bool {
+        switch self {
+        case .uncordoned, .leftCordoned, .skipped, .retired, .deleted: true
+        default: false
+        }
+    }
+
+    /// True if the event shows that the run as a whole waits no longer.
+    package var endsWaitOfRun: Bool {
+        switch self {
+        case .waveAdmitted, .startedEarly, .gatePassed, .taskStarted: true
+        default: false
+        }
+    }
+
+    /// The pod whose eviction or deletion the API server has accepted.
+    package var removedPod: PodID? {
+        switch self {
+        case .evictionAdmitted(_, let pod, _), .deletionAdmitted(_, let pod, _, _): pod
+        default: nil
+        }
+    }
+
     /// True if the event only reports that a node became Ready or NotReady, and not something that the run did.
     package var isReadinessChange: Bool {
         switch self {
@@ -336,5 +367,36 @@ package struct WorkloadHealth: Hashable, Sendable, Codable {
         self.workload = workload
         self.healthy = healthy
         self.waiting = waiting
+    }
+}
+
+extension RunEvent {
+    /// The node whose maintenance has started, if this event shows that.
+    package var maintainedNode: String? {
+        switch self {
+        case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
+            .uncordoned(let node):
+            node
+        case .skipRequested(let node, _, .some(true)): node
+        case .taskStarted(let task), .taskSkipped(let task, _): task.machine?.name
+        default: nil
+        }
+    }
+
+    /// The node's name, if the event says that the node is prepared or needs no maintenance.
+    package var preparedNode: String? {
+        switch self {
+        case .prepared(let node, _): node
+        case .skipped(let node, _, let code) where code.leavesNothingToDo: node
+        default: nil
+        }
+    }
+
+    /// The wave that this event begins or ends.
+    package var wave: Int? {
+        switch self {
+        case .waveAdmitted(let wave, _), .waveFinished(let wave): wave
+        default: nil
+        }
     }
 }

@@ -17,17 +17,16 @@ package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {
     /// SHA-256 of each file that the run uploads to nodes, in hexadecimal. Nil if there are no such files, or too many
     /// to record.
     package var files: [String: String]?
-    /// The run's maintenance windows, and the schedule that started it, if any. Nil in journals of older releases.
+    /// The run's maintenance windows, and the schedule that started it, if any.
     package var conditions: RunStartSettings?
-    /// The nodes that a user cannot skip permanently, such as the control plane in an upgrade. Nil in journals of older
-    /// releases, and if a maintenance has no such node.
+    /// The nodes that a user cannot skip permanently, such as the control plane in an upgrade. Nil if they are
+    /// unknown, or if a maintenance has no such node.
     package var requiredNodes: [String]?
-    /// The folders for the locks of scripts on the operator's computer. Nil if the playbook has no such scripts, and in
-    /// journals of older releases.
+    /// The folders for the locks of scripts on the operator's computer. Nil if the playbook has no such scripts.
     package var lockFolders: [String]?
     /// All approvals of the run so far, also those of earlier sessions. Nil if there is none.
     package var approvals: [RunApproval]?
-    /// The kinds of the machines, and their updates. Nil in journals of older releases.
+    /// The kinds of the machines, and their updates. The cluster's copy keeps them only for the last session.
     package var changes: PlannedChanges?
 
     package init(

@@ -9,6 +9,7 @@ import Synchronization
 /// The copy of a run's state that is stored in the cluster. With this copy, Evenkeel on another computer can continue
 /// the run.
 package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
+    private var version = 4
     /// The run's metadata and plan. The stored plan omits the predicted pod placements and the findings, because both
     /// can be computed again.
     package var run: RunMetadata
@@ -52,18 +53,15 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
 
     /// True if this Lease holder wrote the state to the cluster. A holder name identifies one computer and its journal.
     package func isWritten(by holder: String) -> Bool {
-        self.holder == holder || self.holder == Self.legacyName(of: holder)
+        self.holder == holder || self.holder == Self.nameInVersion1(of: holder)
     }
 
-    /// Returns the Lease holder name as the first Evenkeel releases wrote it, without leading zeros: `a` for the byte
-    /// `0a`.
-    private static func legacyName(of holder: String) -> String {
+    /// Version 1 wrote the bytes of a holder name without leading zeros, which cannot be put back when it is read.
+    private static func nameInVersion1(of holder: String) -> String {
         let digits = Array(holder.suffix(8))
         guard digits.count == 8, digits.allSatisfy(\.isHexDigit) else { return holder }
-        let bytes = stride(from: 0, to: 8, by: 2).map { location in
-            digits[location] == "0" ? String(digits[location + 1]) : String(digits[location...location + 1])
-        }
-        return holder.dropLast(8) + bytes.joined()
+        return holder.dropLast(8)
+            + stride(from: 0, to: 8, by: 2).map { String(digits[$0 + (digits[$0] == "0" ? 1 : 0)...$0 + 1]) }.joined()
     }
 
     /// True if the run was last executed with this journal. The journal is still recognized after its folder or host is
@@ -118,7 +116,9 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     }
 
     package init(text: String) throws {
-        self = try JSONDecoder().decode(WithStoredMessages<Self>.self, from: Data(text.utf8)).value
+        // Up to version 3, only the number is missing. `StoredRunEvent` upgrades the events.
+        let json = try VersionedJSON.upgraded(Data(text.utf8), to: 4) { _ in }
+        self = try JSONDecoder().decode(WithStoredMessages<Self>.self, from: json).value
         let all = allNodes
         for index in events.indices { events[index].event.restoreNodeNames(all) }
         guard let baseline, let index = events.lastIndex(where: \.event.isAdmission) else { return }
@@ -144,21 +144,8 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
 
     private var allNodes: [String] { Set((waves ?? []).flatMap(\.nodes)).sorted() }
 
-    /// True if another computer needs this event to take over the run, so that it can undo the work or avoid repeating
-    /// it.
-    static func mustStore(_ event: RunEvent) -> Bool {
-        switch event {
-        // Not stored, because a computer that takes over can safely repeat these actions.
-        case .evictionAdmitted, .evictionRefused, .deletionAdmitted, .podGone, .nodeStartsPaused, .prepared: false
-        // Not needed: after a takeover, the new computer checks the node itself.
-        case .nodeNotReady, .nodeReadyAgain, .podStarted: false
-        case .stepNotice, .stepRetried, .failureExcused, .findingWaived: false
-        default: true
-        }
-    }
-
     private enum CodingKeys: String, CodingKey {
-        case run, holder
+        case version, run, holder
         case user = "who"
         case savedAt
         case ownershipID = "term"
@@ -169,16 +156,6 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
 }
 
 extension RunEvent {
-    /// True if this is the last event of an Evenkeel process: the process does nothing more for the run afterwards.
-    fileprivate var endsProcess: Bool {
-        switch self {
-        case .finished, .halted, .aborted: true
-        default: false
-        }
-    }
-
-    var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
-
     /// Drops the node names from a `sessionStarted` event to save space, if all nodes have the same steps. The names
     /// can be restored from the stored waves.
     fileprivate mutating func dropNodeNames(_ all: [String]) {

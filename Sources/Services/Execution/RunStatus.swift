@@ -34,7 +34,7 @@ package struct RunStatus: Hashable, Sendable, Codable {
         package var at: Instant
         /// The number of nodes that were already done when the current process started or resumed the run.
         package var done: Int
-        /// The progress since then. Nil in the status of an older release.
+        /// The progress since then. Nil until it is counted.
         package var latest: LatestProgress?
 
         package init(at: Instant, done: Int) { (self.at, self.done) = (at, done) }

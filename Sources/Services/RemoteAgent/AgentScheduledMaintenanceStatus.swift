@@ -44,16 +44,16 @@ extension AgentScheduledMaintenanceStatus {
     /// Builds the report from the scheduler's saved state. Deleted maintenance entries are left out. Otherwise the
     /// report would show their last result forever.
     init(_ record: UnattendedMaintenanceState) {
-        entries = (record.accountedUntil ?? [:]).keys.sorted().map { ScheduleStatus($0, in: record) }
-        undeliveredNotices = record.notices?.count ?? 0
+        entries = record.accountedUntil.keys.sorted().map { ScheduleStatus($0, in: record) }
+        undeliveredNotices = record.notices.count
     }
 }
 
 extension AgentScheduledMaintenanceStatus.ScheduleStatus {
     fileprivate init(_ name: String, in record: UnattendedMaintenanceState) {
-        self.init(name: name, lastSuccess: record.lastSuccess?[name], blockedReason: record.open?[name]?.problem)
-        isPaused = record.open?[name]?.isPaused ?? false
-        let outcomes = (record.outcomes ?? []).filter { $0.maintenance == name }
+        self.init(name: name, lastSuccess: record.lastSuccess[name], blockedReason: record.open[name]?.problem)
+        isPaused = record.open[name]?.isPaused ?? false
+        let outcomes = record.outcomes.filter { $0.maintenance == name }
         guard let last = outcomes.last else { return }
         (outcome, at, nodesDone, nodesLeft) = (last.result.rawValue, last.at, last.nodesDone, last.nodesLeft)
         reason = last.result.needsAttention ? last.text : nil

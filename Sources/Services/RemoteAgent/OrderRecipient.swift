@@ -24,10 +24,9 @@ extension WorkOrder {
     /// - Parameter asGroup: see ``isForGroup``.
     package mutating func address(to recipients: [OrderRecipient], asGroup: Bool, at now: Instant) {
         (sites, madeAt, isForGroup) = (recipients, now, asGroup ? true : nil)
-        // An agent of an earlier release reports its refusal only if this number is new to it.
         serial = recipients.map(\.serial).max() ?? serial
-        (cluster, apiVersion) =
-            recipients.count == 1 ? (recipients[0].cluster, versionForOneSite) : ("", Self.versionWithSealedSites)
+        cluster = recipients.count == 1 ? recipients[0].cluster : ""
+        if recipients.count > 1 { requireLatestVersion() }
     }
 
     /// True for a stop that was made from the folder of all sites, and names no order.
@@ -49,12 +48,11 @@ extension WorkOrder {
         return part(of: recipient)
     }
 
-    /// Returns the order as an order for only this site. An agent of release 1.1 can read it.
+    /// Returns the order as an order for only this site.
     func part(of recipient: OrderRecipient) -> WorkOrder {
         var (order, own) = (self, recipient)
-        // Release 1.1 has marked an order for a group only by its empty `cluster`.
+        // An order of `evenkeel/v3` shows its group only by its empty `cluster`.
         if cluster.isEmpty { order.isForGroup = true }
-        if apiVersion == Self.versionWithSealedSites { order.apiVersion = versionForOneSite }
         order.staged?.waivers += own.waivers ?? []
         own.waivers = nil
         (order.sites, order.sealedSites, order.stages) = ([own], nil, stageCount)

@@ -1,12 +1,12 @@
 import ClusterModel
+import Execution
 import Foundation
 import Rollout
 import Support
 
 /// The persistent state of `evenkeel agent`. The agent saves this state before each action.
 ///
-/// After the agent has updated itself, another Evenkeel version might read the state. So new fields must be optional,
-/// and no field may change its meaning.
+/// If a self-update fails, the previous program reads this state. So no key that it requires may go, or change its meaning.
 struct PersistedAgentState: Codable {
     /// An order that the agent has accepted and not yet finished. An order is a signed instruction for the agent.
     struct ActiveWorkOrder: Codable {
@@ -16,9 +16,8 @@ struct PersistedAgentState: Codable {
         /// The latest run before the agent began this instruction. The agent compares it later to see whether the
         /// instruction started or resumed a run.
         var runBefore: RunIDAndStartCount?
-        /// True if the run halted only because the agent had to exit. Only older Evenkeel versions set this field.
+        /// True if the run halted only because the agent had to exit, although its journal shows a user's pause.
         var isInterrupted: Bool?
-        /// Nil if an earlier release has accepted the order.
         var approval: RunApproval?
 
         private enum CodingKeys: String, CodingKey {
@@ -28,6 +27,7 @@ struct PersistedAgentState: Codable {
         }
     }
 
+    private var version = 4
     /// True if the agent is new: it has never fetched its signed instructions (orders).
     var isNew: Bool?
     /// The serial number of the last order (signed instruction) that the agent has accepted.
@@ -36,9 +36,9 @@ struct PersistedAgentState: Codable {
     var lastOrderDigest: String?
     /// The serial number of the last accepted `run`, `resume` or `maintain` instruction. Older `pause` and `abort`
     /// instructions are ignored.
-    var lastStartSerial: Int?
+    var lastStartSerial = 0
     /// The digests of the accepted `pause`, `abort` and `revoke` instructions, so that each is executed only once.
-    var stopOrderDigests: Set<String>?
+    var stopOrderDigests: Set<String> = []
     /// The last cancellation of recurring maintenance. Cleared when new recurring maintenance is accepted.
     var revocation: RemoteSiteReport.WorkOrderRevocation?
     /// The number of the last report.
@@ -68,15 +68,16 @@ struct PersistedAgentState: Codable {
     var needsSnapshot: Bool?
     /// The last halted run for which the agent has tried to take a cluster snapshot.
     var lastSnapshotRun: RunIDAndStartCount?
-    var staged: [StagedOrderRecord]?
+    /// In the sequence in which they arrived.
+    var stagedOrders: [StagedOrderRecord] = []
     /// No staged order with this serial number, or a lower one, may start any more.
-    var cancelledSerial: Int?
+    var cancelledSerial = 0
     /// The serial number of the last `pause`, until a `resume` follows.
     var pausedSerial: Int?
     /// `pause` or `abort`, by the digest of the staged order that such an order has named.
-    var stopsByOrder: [String: WorkOrder.Action]?
+    var stopsByOrder: [String: WorkOrder.Action] = [:]
     /// The digests of the last accepted orders, for the desk.
-    var acceptedOrders: [String]?
+    var acceptedOrders: [String] = []
     var facts: SiteFacts?
     /// What `facts` and the monthly reports were last computed for.
     var factsOccasion: String?
@@ -89,25 +90,25 @@ struct PersistedAgentState: Codable {
     static func read(from file: String) throws -> PersistedAgentState {
         guard let data = FileManager.default.contents(atPath: file) else {
             var record = PersistedAgentState()
-            (record.isNew, record.lastStartSerial, record.stopOrderDigests) = (true, 0, [])
-            record.cancelledSerial = 0
+            record.isNew = true
             return record
         }
         do {
-            var record = try JSONDecoder().decode(WithStoredMessages<PersistedAgentState>.self, from: data).value
-            // Older Evenkeel versions saved only the serial number and digest of the last order. Fill the newer fields
-            // from those two values.
-            record.lastStartSerial = record.lastStartSerial ?? record.serial
-            record.cancelledSerial = record.cancelledSerial ?? record.serial
-            record.stopOrderDigests = record.stopOrderDigests ?? Set([record.lastOrderDigest].compactMap(\.self))
-            record.acceptedOrders = record.acceptedOrders ?? [record.lastOrderDigest].compactMap(\.self)
-            return record
+            let json = try VersionedJSON.upgraded(data, to: PersistedAgentState().version, by: upgrade)
+            return try JSONDecoder().decode(WithStoredMessages<PersistedAgentState>.self, from: json).value
         } catch {
             DebugLog.dropped(error)
             throw UserError(
                 "\(file): is damaged: without it an old order could be taken again; restore it from a backup"
             )
         }
+    }
+
+    /// Version 1 has only the serial number and the digest of the last order.
+    private static func upgrade(_ state: inout VersionedJSON.Object) {
+        let (serial, taken) = (state["serial"] ?? 0, [state["taken"]].compactMap(\.self))
+        state.addMissing(["lastStart": serial, "cancelledSerial": serial, "stops": taken, "acceptedOrders": taken])
+        state.addMissing(["staged": [Any](), "stopsByOrder": VersionedJSON.Object()])
     }
 
     func write(to file: String) throws {
@@ -119,7 +120,7 @@ struct PersistedAgentState: Codable {
     }
 
     private enum CodingKeys: String, CodingKey {
-        case isNew, serial
+        case version, isNew, serial
         case lastOrderDigest = "taken"
         case lastStartSerial = "lastStart"
         case stopOrderDigests = "stops"
@@ -135,7 +136,8 @@ struct PersistedAgentState: Codable {
         case fetchError = "deafness"
         case needsSnapshot = "needsPicture"
         case lastSnapshotRun = "pictured"
-        case staged, cancelledSerial, pausedSerial, stopsByOrder, acceptedOrders, facts, factsOccasion, monthsOccasion,
+        case stagedOrders = "staged"
+        case cancelledSerial, pausedSerial, stopsByOrder, acceptedOrders, facts, factsOccasion, monthsOccasion,
             notedIncidents
     }
 }
@@ -153,7 +155,7 @@ extension PersistedAgentState {
     ///
     /// - Parameter standing: the serial number of the active recurring maintenance, if any.
     func isPending(stop order: WorkOrder, _ text: SignedDocument, standing: Int?) -> Bool {
-        if stopOrderDigests?.contains(text.digest) == true { return false }
+        if stopOrderDigests.contains(text.digest) { return false }
         if order.serial > serial { return true }
         return (order.action == .revoke ? standing : lastStartSerial).map { order.serial >= $0 } ?? false
     }
@@ -163,16 +165,16 @@ extension PersistedAgentState {
     mutating func markAccepted(_ order: WorkOrder, _ text: SignedDocument) {
         if order.serial > serial { (serial, lastOrderDigest) = (order.serial, text.digest) }
         if order.action.startsWork { lastStartSerial = order.serial }
-        if order.action.isStopOrder { stopOrderDigests?.insert(text.digest) }
-        acceptedOrders = Array(((acceptedOrders ?? []) + [text.digest]).suffix(Self.maxAcceptedOrders))
+        if order.action.isStopOrder { stopOrderDigests.insert(text.digest) }
+        acceptedOrders = Array((acceptedOrders + [text.digest]).suffix(Self.maxAcceptedOrders))
         switch (order.action, order.recipient?.targetOrder) {
-        case (.abort, nil): cancelledSerial = max(cancelledSerial ?? 0, order.serial)
+        case (.abort, nil): cancelledSerial = max(cancelledSerial, order.serial)
         case (.pause, nil): pausedSerial = max(pausedSerial ?? 0, order.serial)
         case (.abort, let target?), (.pause, let target?):
-            if stopsByOrder?[target] != .abort { stopsByOrder.set(order.action, for: target) }
+            if stopsByOrder[target] != .abort { stopsByOrder[target] = order.action }
         case (.resume, let target):
             pausedSerial = nil
-            stopsByOrder = stopsByOrder?.filter { $0.value == .abort || $0.key != target ?? $0.key }
+            stopsByOrder = stopsByOrder.filter { $0.value == .abort || $0.key != target ?? $0.key }
         default: break
         }
     }

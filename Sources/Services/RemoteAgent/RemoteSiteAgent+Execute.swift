@@ -164,8 +164,7 @@ extension RemoteSiteAgent {
     ) async throws {
         let now = try await status()
         let hasBegun = now?.marker != work.runBefore
-        // Older agent versions set `isInterrupted` when they exit. Clear the flag. Otherwise a user's later pause would
-        // be mistaken for an exit of the agent.
+        // A user's later pause must not be mistaken for an exit of the agent.
         record.work?.isInterrupted = nil
         try record.write(to: recordFile)
         let wasInterrupted = work.isInterrupted == true && now?.stoppedBy == .person

@@ -99,13 +99,16 @@ extension RemoteSiteAgent {
         report.nextWindow = present.flatMap { settings in
             tryOrLog { try MaintenanceWindowSchedule(settings, from: time.now) }
         }.flatMap { SiteWindow($0, now: time.now) }
-        report.acceptedOrders = record.acceptedOrders ?? []
+        report.acceptedOrders = record.acceptedOrders
         (report.facts, report.silentAfterSeconds) = (record.facts, Int(settings.silentAfter.components.seconds))
         // The failure of an expired order must not keep the site red for ever.
-        let staged = record.staged?.filter { time.now < $0.notAfter || !$0.progress.needsPerson }
-        report.stagedOrders = staged?.sorted { $0.madeAt < $1.madeAt }.suffix(Self.maxReportedOrders).map(
-            \.progress
-        )
+        let staged = record.stagedOrders.filter { time.now < $0.notAfter || !$0.progress.needsPerson }
+        report.stagedOrders =
+            staged.isEmpty
+            ? nil
+            : staged.sorted { $0.madeAt < $1.madeAt }.suffix(Self.maxReportedOrders).map(
+                \.progress
+            )
         report.revocation = record.revocation
         report.availability = try await availability()
         let files = MaintenanceStateFiles(in: program.stateFolder)
@@ -154,14 +157,14 @@ extension RemoteSiteAgent {
     ) -> RemoteSiteReport.Run {
         var run = RemoteSiteReport.Run(
             run: status.run,
-            state: status.state.rawValue,
+            state: status.state,
             reason: status.reason,
             nodesDone: status.nodesDone,
             nodesTotal: status.nodesTotal
         )
         run.nodesCordoned = status.nodes.count(where: \.cordoned)
-        (run.stoppedBy, run.maintenance) = (status.stoppedBy?.rawValue, status.terms?.maintenance)
-        if pause?.run == status.run, run.stoppedBy != nil { (run.stoppedBy, run.reason) = ("person", "it was paused") }
+        (run.stoppedBy, run.maintenance) = (status.stoppedBy, status.terms?.maintenance)
+        if pause?.run == status.run, run.stoppedBy != nil { (run.stoppedBy, run.reason) = (.person, "it was paused") }
         return run
     }
 
@@ -209,7 +212,7 @@ extension RemoteSiteAgent {
     ///
     /// The result is cached for an hour, because computing it reads all recorded health data.
     private func availability() async throws -> RemoteSiteReport.AvailabilitySummary? {
-        let file = "\(folder)/service.json"
+        let file = "\(folder)/availability.json"
         let url = URL(fileURLWithPath: file)
         if let data = FileManager.default.contents(atPath: file),
             let cached = tryOrLog({ try JSONDecoder().decode(RemoteSiteReport.AvailabilitySummary.self, from: data) }),
@@ -220,22 +223,15 @@ extension RemoteSiteAgent {
         guard let report = try await maintenance.operations.report(onLast: .seconds(30 * 86_400)) else { return nil }
         var service = RemoteSiteReport.AvailabilitySummary(
             at: time.now,
-            availability: report.totals.availability,
+            availability: report.headline.measured.availability,
             objectives: report.objectives.map {
-                var result = RemoteSiteReport.SLOResult(
-                    target: $0.target,
-                    availability: $0.availability,
-                    isMet: $0.isMet
-                )
-                result.felt = .init(availability: $0.outcome.availability, met: $0.outcome.met)
-                return result
+                RemoteSiteReport.SLOResult(target: $0.target, availability: $0.outcome.availability, isMet: $0.isMet)
             }
         )
-        service.coverage = report.totals.coverage
-        service.felt = .init(availability: report.headline.measured.availability, coverage: report.headline.coverage)
+        service.coverage = report.headline.coverage
         // Cache the result only if it has availability data. Data might arrive soon, and an empty result is fast to
         // compute.
-        if service.availability != nil { try JSONEncoder().encode(service).write(to: url, options: .atomic) }
+        if report.totals.availability != nil { try JSONEncoder().encode(service).write(to: url, options: .atomic) }
         return service
     }
 }

@@ -38,7 +38,7 @@ extension RemoteSiteAgent {
             }
             let isStopped =
                 record.stagedIndex(ofPlan: status.plan).map { record.stop(of: record.stagedOrders[$0]) != nil }
-                ?? (record.pausedSerial ?? -1 >= record.lastStartSerial ?? 0)
+                ?? (record.pausedSerial ?? -1 >= record.lastStartSerial)
             guard status.state == .halted, !isStopped, try await !hasPendingStop(record) else { return nil }
             return try await resume(for: work, &record)
         default: return try await resume(for: work, &record)

@@ -70,7 +70,7 @@ package struct RemoteSiteAgent: Sendable {
         let staged = orders.filter { $0.order.staged != nil }
         orders.removeAll { $0.order.staged != nil }
         rejectStoppedOrders(&orders, &record)
-        if record.staged != nil { try await recordStagedRun(try await status(), &record) }
+        if !record.stagedOrders.isEmpty { try await recordStagedRun(try await status(), &record) }
         for verified in orders {
             // Stop if the agent has just updated itself. The new executable has already sent a report.
             if try await process(verified, &record) { return }
@@ -224,7 +224,7 @@ package struct RemoteSiteAgent: Sendable {
     func finish(_ record: inout PersistedAgentState) async throws {
         try await removeFilesIfRunEnded()
         record.work = nil
-        if record.staged != nil { try await recordStagedRun(try await status(), &record) }
+        if !record.stagedOrders.isEmpty { try await recordStagedRun(try await status(), &record) }
         try record.write(to: recordFile)
     }
 }

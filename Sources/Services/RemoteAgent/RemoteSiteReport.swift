@@ -1,4 +1,5 @@
 package import ClusterModel
+package import Rollout
 
 /// The status report of `evenkeel agent`. The agent sends the report out of a site that accepts no connections from
 /// outside.
@@ -13,21 +14,19 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     /// The status of the last run, as in `evenkeel status --output json`.
     package struct Run: Hashable, Sendable, Codable {
         package var run: String
-        package var state: String
+        package var state: RunState
         package var reason: LocalizableMessage?
         package var nodesDone: Int
         package var nodesTotal: Int
-        /// The number of nodes that the run has cordoned and not yet uncordoned. Nil in reports of older versions.
-        package var nodesCordoned: Int?
-        /// Why the run has stopped: `window` (waits for a maintenance window), `service` (its parent process was
-        /// stopped), `crash`, `person` or `failure`.
-        package var stoppedBy: String?
+        /// The number of nodes that the run has cordoned and not yet uncordoned.
+        package var nodesCordoned = 0
+        package var stoppedBy: RunStopCause?
         /// The name of the scheduled maintenance that started the run.
         package var maintenance: String?
         /// The first few nodes and tasks that have failed. Nil unless the run has stopped before its end.
         package var failedNodes: [FailedNode]?
 
-        package init(run: String, state: String, reason: LocalizableMessage?, nodesDone: Int, nodesTotal: Int) {
+        package init(run: String, state: RunState, reason: LocalizableMessage?, nodesDone: Int, nodesTotal: Int) {
             (self.run, self.state, self.reason) = (run, state, reason)
             (self.nodesDone, self.nodesTotal) = (nodesDone, nodesTotal)
         }
@@ -56,19 +55,11 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     /// The availability of the workloads over the last 30 days.
     package struct AvailabilitySummary: Hashable, Sendable, Codable {
         package var at: Instant
-        /// The availability of all workloads together, from 0 to 1. Nil if nothing was observed.
+        /// The share of the observed time in which nothing was down. Nil if too little was observed.
         package var availability: Double?
         package var objectives: [SLOResult]
-        /// The fraction of the reported period that has availability measurements, from 0 to 1. Nil in reports of older
-        /// versions.
+        /// The share of the period that was observed.
         package var coverage: Double?
-        /// The headline of the site's own report. The figures above count only Ready pods. Nil from an earlier release.
-        var felt: Headline?
-
-        struct Headline: Hashable, Sendable, Codable {
-            var availability: Double?
-            var coverage: Double?
-        }
 
         package init(at: Instant, availability: Double?, objectives: [SLOResult]) {
             (self.at, self.availability, self.objectives) = (at, availability, objectives)
@@ -81,29 +72,19 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
         package var availability: Double?
         /// Whether the availability objective is met. Nil if there are no measurements.
         package var isMet: Bool?
-        /// The result by pods and probes, after exclusions. Nil from an earlier release, which counted only pods.
-        var felt: Outcome?
-
-        var outcome: Outcome { felt ?? Outcome(availability: availability, met: isMet) }
-
-        struct Outcome: Hashable, Sendable, Codable {
-            var availability: Double?
-            var met: Bool?
-        }
-
         package init(target: Double, availability: Double?, isMet: Bool?) {
             (self.target, self.availability, self.isMet) = (target, availability, isMet)
         }
 
         private enum CodingKeys: String, CodingKey {
             case target, availability
-            case felt
             case isMet = "kept"
         }
     }
 
     package var apiVersion = "evenkeel/v1"
     package var kind = "SiteReport"
+    private var version = 2
     package var site: String
     /// The report's sequence number. A report replaces an earlier one with the same number. A gap in the numbers means
     /// a lost report.
@@ -141,35 +122,28 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     /// The number of findings for each check of `evenkeel doctor`. The names of the affected objects are left out.
     package var findings: [String]?
     package var limits: SiteLimits?
-    /// The site's `orders.silentAfter`. Nil from an earlier release.
+    /// The site's `orders.silentAfter`.
     var silentAfterSeconds: Int?
     var facts: SiteFacts?
     /// The oldest first.
     var stagedOrders: [StagedOrderProgress]?
 
-    /// Nil from release 1.1 and earlier.
+    /// Nil if the agent must be renewed before it gets any other order.
     var rules: SiteOrderRules?
-    /// Nil if the site allows maintenance at any time, and from release 1.1 and earlier.
+    /// Nil if the site allows maintenance at any time.
     package var nextWindow: SiteWindow?
-    /// The digests of the last orders that the agent has accepted. Nil from release 1.1 and earlier.
-    var acceptedOrders: [String]?
-
-    /// True for an agent of release 1.1 or earlier.
-    package var isOfOlderAgent: Bool { rules == nil }
+    /// The digests of the last orders that the agent has accepted.
+    var acceptedOrders: [String] = []
 
     /// False if a share is not between 0 and 1, which only a damaged file can have.
     var hasValidShares: Bool {
-        let recent = (availability?.objectives ?? []).flatMap { [$0.target, $0.availability, $0.felt?.availability] }
+        let recent = (availability?.objectives ?? []).flatMap { [$0.target, $0.availability] }
         let monthly = (facts?.objectives ?? []).flatMap { [$0.target, $0.availability] }
         // A sum of measured times can be a little too large.
-        let felt = [availability?.felt?.availability, availability?.felt?.coverage]
-        return (recent + monthly + felt + [availability?.availability, availability?.coverage]).allSatisfy {
+        return (recent + monthly + [availability?.availability, availability?.coverage]).allSatisfy {
             abs($0 ?? 0) < 2
         }
     }
-
-    /// False for an agent of an earlier release, which also takes no notes on incidents.
-    package var takesOrdersForManySites: Bool { silentAfterSeconds != nil }
 
     package init(
         site: String,
@@ -185,7 +159,7 @@ package struct RemoteSiteReport: Hashable, Sendable, Codable {
     }
 
     private enum CodingKeys: String, CodingKey {
-        case apiVersion, kind, site, number, at, release, clusterName, identity, serial
+        case apiVersion, kind, version, site, number, at, release, clusterName, identity, serial
         case standingOrderSerial = "standing"
         case standingOrderExpiry = "standingUntil"
         case revocation, maintenance

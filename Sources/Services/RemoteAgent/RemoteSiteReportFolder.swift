@@ -132,7 +132,7 @@ package struct RemoteSiteReportFolder {
     /// Nil if the file is damaged.
     static func report(in file: Data) -> (text: SignedDocument, report: RemoteSiteReport)? {
         guard let text = tryOrLog({ try SignedDocument(fileContents: file) }),
-            let report = tryOrLog({ try text.readUntrusted(RemoteSiteReport.self) }), report.hasValidShares
+            let report = tryOrLog({ try StoredSiteReports.report(in: text) }), report.hasValidShares
         else { return nil }
         return (text, report)
     }

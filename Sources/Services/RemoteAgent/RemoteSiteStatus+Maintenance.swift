@@ -1,5 +1,6 @@
 import ClusterModel
 import Execution
+import Rollout
 
 /// Adds the state of recurring maintenance to a remote site's status, from the site's last report.
 extension RemoteSiteStatus {
@@ -30,7 +31,7 @@ extension RemoteSiteStatus {
             addLastWindow(of: entry, run: report.run)
             guard let reason = entry.blockedReason else { continue }
             let text: LocalizableMessage = "\(entry.name): its window is open, but \(reason)"
-            if entry.isPaused || report.run?.state == "running" { waiting.append(text) } else { problems.append(text) }
+            if entry.isPaused || report.run?.state == .running { waiting.append(text) } else { problems.append(text) }
         }
         // Do not list the same problem twice. A fetch error or an unreachable cluster is already in the list of
         // problems.
@@ -56,7 +57,7 @@ extension RemoteSiteStatus {
         let text: LocalizableMessage =
             "\(entry.name): last window: \(result?.text ?? LocalizableMessage(outcome)); last success: \(success)"
         guard result?.needsAttention ?? true else { return notes.append(text) }
-        let willContinue = run?.maintenance == entry.name && (run?.stoppedBy == "window" || run?.state == "running")
+        let willContinue = run?.maintenance == entry.name && (run?.stoppedBy == .window || run?.state == .running)
         if result == .partlyDone, willContinue, entry.windowsWithoutProgress < Self.maxWindowsWithoutProgress {
             waiting.append(text)
         } else {

@@ -14,17 +14,17 @@ extension RemoteSiteStatus {
         if order.state == .cancelled { notes += lines }
     }
 
-    /// The objectives in the present month. An agent of an earlier release tells only the last 30 days.
+    /// The objectives in the present month. A report without facts has only the last 30 days.
     var objectives: [SiteFacts.Objective] {
         facts?.objectives
             ?? (availability?.objectives ?? []).map {
-                SiteFacts.Objective(target: $0.target, availability: $0.outcome.availability, met: $0.outcome.met)
+                SiteFacts.Objective(target: $0.target, availability: $0.availability, met: $0.isMet)
             }
     }
 
     mutating func addObjectives() {
-        let recent = (availability?.objectives ?? []).filter { $0.outcome.met == false }.map {
-            ($0.outcome.availability, $0.target)
+        let recent = (availability?.objectives ?? []).filter { $0.isMet == false }.map {
+            ($0.availability, $0.target)
         }
         let missed = objectives.filter { $0.met == false }.map { ($0.availability, $0.target) }
         for (availability, target) in missed.isEmpty ? recent : missed {

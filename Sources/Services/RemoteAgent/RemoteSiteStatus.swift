@@ -1,6 +1,7 @@
 package import ClusterModel
 import Config
 import Reporting
+import Rollout
 
 /// The status of one site (a remote location with an Evenkeel agent), summarized from the agent's reports. Used for the
 /// table, the HTML page and the JSON output.
@@ -101,22 +102,22 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     }
 
     private mutating func add(_ run: RemoteSiteReport.Run) {
-        if run.state == "running" {
+        if run.state == .running {
             if let reason = run.reason { waiting.append("\(run.run): \(reason)") }
             return
         }
         // A stopped run resumes automatically only if a scheduled maintenance has started it.
-        if run.maintenance != nil, run.stoppedBy == "window" {
+        if run.maintenance != nil, run.stoppedBy == .window {
             waiting.append("\(run.run) waits for its next window")
-        } else if run.maintenance != nil, run.stoppedBy == "service" {
+        } else if run.maintenance != nil, run.stoppedBy == .service {
             waiting.append("\(run.run) waits for the agent to continue it")
-        } else if run.state == "paused" {
+        } else if run.state == .paused {
             problems.append("\(run.run) waits for a person: \(run.reason ?? "it was paused")")
-        } else if ["halted", "brokenOff"].contains(run.state) {
+        } else if [.halted, .crashed].contains(run.state) {
             problems.append(run.reason ?? "the run has stopped")
         }
-        if let cordoned = run.nodesCordoned, cordoned > 0 {
-            problems.append("\(run.run) has left \(cordoned, "node") cordoned")
+        if run.nodesCordoned > 0 {
+            problems.append("\(run.run) has left \(run.nodesCordoned, "node") cordoned")
         }
     }
 
@@ -157,7 +158,6 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     }
 
     package var nextWindow: SiteWindow? { lastReport.nextWindow }
-    package var hasOlderAgent: Bool { lastReport.isOfOlderAgent }
 
     static func damagedText(_ path: String) -> LocalizableMessage {
         "\(path) is damaged, or is no report of this site: fetch it again"
@@ -187,29 +187,19 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     }
 }
 
-extension RemoteSiteStatus {
-    /// One word for the overall state of the remote site, and the display style of that word. All output formats use
-    /// the same word and style.
-    var state: (word: String, style: String) {
-        problems.isEmpty ? waiting.isEmpty ? ("good", "good") : ("waits", "warn") : ("needs you", "bad")
-    }
-}
-
 extension [RemoteSiteStatus] {
     /// The sites, sorted by urgency. Sites with problems come first, then sites that wait for something such as a
     /// signature, then the rest.
     var sortedByUrgency: [RemoteSiteStatus] {
-        let ranks = ["needs you": 0, "waits": 1]
-        return enumerated().sorted {
-            (ranks[$0.element.state.word] ?? 2, $0.offset) < (ranks[$1.element.state.word] ?? 2, $1.offset)
-        }.map(\.element)
+        func rank(_ site: RemoteSiteStatus) -> Int { site.problems.isEmpty ? site.waiting.isEmpty ? 2 : 1 : 0 }
+        return enumerated().sorted { (rank($0.element), $0.offset) < (rank($1.element), $1.offset) }.map(\.element)
     }
 }
 
 extension RemoteSiteReport.Run {
     /// The run's state and progress in one line, for example `finished, 4 of 4 nodes`.
     var summaryText: LocalizableMessage {
-        "\(LocalizableMessage(state == "brokenOff" ? "crashed" : state)), \(nodesDone) of \(nodesTotal) nodes"
+        "\(LocalizableMessage(state.rawValue)), \(nodesDone) of \(nodesTotal) nodes"
     }
 }
 
@@ -217,7 +207,6 @@ extension RemoteSiteReport.AvailabilitySummary {
     /// The availability as a percentage. The text is "no data" if the measurements cover too little of the reported
     /// period.
     var availabilityText: String {
-        let (availability, coverage) = felt.map { ($0.availability, $0.coverage) } ?? (availability, coverage)
         guard let availability else { return "no data" }
         if let coverage, !MinimumMonitoredTimeCheck.isEnough(coverage) { return "no data" }
         return ReportNumberFormatter.availability(availability)

@@ -1,5 +1,6 @@
 import Execution
 import Operations
+import Rollout
 
 /// The facts about a site's last run that decide whether an order may stop, resume or change it.
 struct RunSeenByOrder {

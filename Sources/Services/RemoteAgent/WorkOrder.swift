@@ -43,13 +43,13 @@ package struct WorkOrder: Hashable, Sendable, Codable {
         var startsWork: Bool { [.run, .resume, .maintain].contains(self) }
     }
 
-    package var apiVersion = "evenkeel/v1"
+    package var apiVersion: String
     package var kind = "Order"
     /// A number that increases with each instruction. The agent accepts each number only once, except for pause, abort
     /// and revoke.
     package var serial: Int
     package var action: Action { incidentNote == nil ? storedAction : .note }
-    /// A note is stored as `check`. An agent of an earlier release can then read the order, and say why it refuses it.
+    /// A signed order cannot be rewritten, and some have a note under the action `check`.
     private var storedAction: Action
     /// The ID of the target cluster, as shown in the `identity` field of the agent's reports.
     package var cluster: String
@@ -107,31 +107,20 @@ package struct WorkOrder: Hashable, Sendable, Codable {
     ) {
         (self.serial, storedAction, self.cluster) = (serial, action, cluster)
         (self.notBefore, self.notAfter, self.plan, self.note) = (notBefore, notAfter, plan, note)
-        self.files = files
+        (self.files, apiVersion) = (files, action == .renew ? Self.versions[0] : Self.versions[3])
     }
 
-    /// The `apiVersion` to use if `until` is set. Older agents reject this version, which is intended: they would
-    /// ignore `until`, and repeat the maintenance forever.
-    fileprivate static let versionWithEnd = "evenkeel/v2"
-    /// The `apiVersion` of an order with stages, or with a note on an incident.
-    static let versionWithSites = "evenkeel/v3"
-    /// The `apiVersion` of an order with `sealedSites`.
-    static let versionWithSealedSites = "evenkeel/v4"
-    private static let versions = ["evenkeel/v1", versionWithEnd, versionWithSites, versionWithSealedSites]
+    /// A new order has the last one. Only `renew` has the first, because a closed site gets a new agent by no other way.
+    private static let versions = ["evenkeel/v1", "evenkeel/v2", "evenkeel/v3", "evenkeel/v4"]
 
-    /// The oldest `apiVersion` that has everything in this order, if it is for one site.
-    var versionForOneSite: String {
-        if staged != nil || incidentNote != nil { return Self.versionWithSites }
-        return until == nil ? "evenkeel/v1" : Self.versionWithEnd
-    }
+    package mutating func attach(_ note: IncidentNoteSettings) { (incidentNote, storedAction) = (note, .note) }
 
-    package mutating func attach(_ note: IncidentNoteSettings) {
-        (incidentNote, storedAction, apiVersion) = (note, .check, Self.versionWithSites)
-    }
+    /// An agent that cannot read the sealed sites of a `renew` for several sites must say so.
+    mutating func requireLatestVersion() { apiVersion = Self.versions[3] }
 
     /// Sets the end time of the recurring maintenance that this `maintain` order requests.
     package mutating func setExpiry(at moment: Instant) {
-        (until, notAfter, apiVersion) = (moment, min(notAfter, moment), Self.versionWithEnd)
+        (until, notAfter) = (moment, min(notAfter, moment))
     }
 
     /// Describes how long the order is valid.

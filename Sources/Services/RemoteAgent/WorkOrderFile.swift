@@ -4,8 +4,8 @@ import Support
 
 /// An order as the desk has it: the signed text, and after it a part that never travels.
 ///
-/// That part lists the sites whose entries are encrypted in the signed text. It also has a copy of the order for each
-/// agent of release 1.1 or earlier, which cannot read such entries.
+/// That part lists the sites whose entries are encrypted in the signed text. In a stored file, a site can have its own
+/// signed copy. The site knows the order by the digest of that copy, so it must never get another text.
 package struct WorkOrderFile {
     private struct ListedSite: Codable {
         var name: String
@@ -26,16 +26,13 @@ package struct WorkOrderFile {
     /// Makes the unsigned file of a new order.
     ///
     /// - Parameter salt: random bytes for ``SealedRecipients``.
-    package init(_ order: WorkOrder, olderAgents: Set<String>, salt: [UInt8], path: String) throws {
+    package init(_ order: WorkOrder, salt: [UInt8], path: String) throws {
         (self.order, self.path) = (order, path)
         var signed = order
         if let sites = order.sites, sites.count > 1 {
             signed.sealedSites = try SealedRecipients(sites, salt: salt)
             (signed.sites, signed.stages) = (nil, order.stageCount)
             self.order.sealedSites = signed.sealedSites
-            for site in sites where olderAgents.contains(site.name) {
-                copies[site.name] = try SignedDocument(order.part(of: site))
-            }
         }
         text = try SignedDocument(signed)
     }
@@ -65,7 +62,9 @@ package struct WorkOrderFile {
             guard let site = sealed.open(listed.name, cluster: listed.cluster) else { return false }
             sites.append(site)
             guard let copy = try listed.copy.map({ try SignedDocument(fileContents: Data($0.utf8)) }) else { continue }
-            guard try copy.read(WorkOrder.self) == order.part(of: site) else { return false }
+            var copied = try copy.read(WorkOrder.self)
+            copied.apiVersion = order.apiVersion
+            guard copied == order.part(of: site) else { return false }
             copies[site.name] = copy
         }
         order.sites = sites

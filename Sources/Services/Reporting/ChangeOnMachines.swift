@@ -1,3 +1,4 @@
+import ClusterModel
 package import Rollout
 
 /// A line of the record of machines, and all machines of a run that have it.
@@ -6,14 +7,10 @@ package struct ChangeOnMachines: Hashable, Sendable, Codable {
     package var nodes: [String]
 
     /// Nil if the run has compared no machine.
-    static func all(in events: [TimestampedRunEvent]) -> [ChangeOnMachines]? {
+    static func all(in timeline: RunTimeline, on isIncluded: (String) -> Bool = { _ in true }) -> [ChangeOnMachines]? {
         var (order, nodes) = ([MachineChange](), [MachineChange: Set<String>]())
-        var records: [String: MachineRecord] = [:]
-        for entry in events {
-            if let node = entry.event.node { records[node, default: MachineRecord()].apply(entry.event) }
-        }
-        for node in events.compactMap(\.event.node).withoutRepeats {
-            for change in records[node]?.changes ?? [] {
+        for node in timeline.events.compactMap(\.event.node).withoutRepeats where isIncluded(node) {
+            for change in timeline.work[node]?.machine.changes ?? [] {
                 if nodes[change] == nil { order.append(change) }
                 nodes[change, default: []].insert(node)
             }

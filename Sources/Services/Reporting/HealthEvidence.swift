@@ -14,17 +14,14 @@ package struct HealthEvidence: Hashable, Sendable, Codable {
     package var connectedWorkloads: [String] = []
     package var notChecked: [Gap] = []
 
-    /// Nil for a run without a baseline, such as one of an earlier release.
-    init?(_ events: [TimestampedRunEvent]) {
-        var baseline: RunBaseline?
-        for entry in events {
-            if case .baselineRecorded(let recorded) = entry.event { baseline = recorded }
-            guard case .checkSkipped(let check, let reason, let node) = entry.event else { continue }
+    /// Nil for a run without a baseline.
+    init?(_ timeline: RunTimeline) {
+        for (check, reason, node) in timeline.remarks.skippedChecks {
             let index = notChecked.firstIndex { $0.check == check } ?? notChecked.count
             if index == notChecked.count { notChecked.append(Gap(check: check, reason: reason.description)) }
             if let node { notChecked[index].nodes = (notChecked[index].nodes ?? []) + [node] }
         }
-        guard let baseline else { return nil }
+        guard let baseline = timeline.recorded.baseline else { return nil }
         connectedWorkloads = baseline.workloads.keys.sorted().map { "\($0.namespace)/\($0.name)" }
     }
 

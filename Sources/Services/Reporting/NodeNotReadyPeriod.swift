@@ -16,35 +16,6 @@ package struct NodeNotReadyPeriod: Hashable, Sendable, Codable {
     package var inMaintenance: Bool
 }
 
-extension NodeNotReadyPeriod {
-    /// Returns all periods in which the run saw a node as NotReady, the earliest first.
-    static func all(in events: [TimestampedRunEvent], until end: Instant) -> [NodeNotReadyPeriod] {
-        var periods: [NodeNotReadyPeriod] = []
-        var open: [String: (index: Int, start: Instant)] = [:]
-        for entry in events {
-            switch entry.event {
-            case .nodeNotReady(let node, let message, let inMaintenance):
-                open[node] = (periods.count, entry.at)
-                periods.append(
-                    NodeNotReadyPeriod(
-                        node: node,
-                        from: entry.at.description,
-                        seconds: max(.zero, end.since(entry.at)).seconds,
-                        message: message,
-                        inMaintenance: inMaintenance
-                    )
-                )
-            case .nodeReadyAgain(let node):
-                guard let (index, start) = open.removeValue(forKey: node) else { continue }
-                periods[index].to = entry.at.description
-                periods[index].seconds = entry.at.since(start).seconds
-            default: break
-            }
-        }
-        return periods
-    }
-}
-
 extension [NodeNotReadyPeriod] {
     /// Returns a text with the nodes and their total NotReady times, the longest first.
     ///

@@ -10,11 +10,13 @@ package struct ReportNoteFromPlaybookStep: Hashable, Sendable, Codable {
 
 extension ReportNoteFromPlaybookStep {
     /// Returns the lines that playbook steps wrote for the report, in the order in which they first appeared.
-    static func all(in events: [TimestampedRunEvent]) -> [ReportNoteFromPlaybookStep] {
+    static func all(
+        in timeline: RunTimeline,
+        on isIncluded: (String) -> Bool = { _ in true }
+    ) -> [ReportNoteFromPlaybookStep] {
         var order: [ReportNoteFromPlaybookStep] = []
         var nodes: [ReportNoteFromPlaybookStep: Set<String>] = [:]
-        for entry in events {
-            guard case .stepNotice(let node, let step, let text) = entry.event else { continue }
+        for (node, step, text) in timeline.remarks.notices where isIncluded(node) {
             let notice = ReportNoteFromPlaybookStep(step: step, text: text, nodes: [])
             if nodes[notice] == nil { order.append(notice) }
             nodes[notice, default: []].insert(node)

@@ -1,14 +1,11 @@
 package import Availability
 package import ClusterModel
 package import Foundation
-import Rollout
+package import Rollout
 
 /// Builds the reports of one run from its journal and the records of `evenkeel watch`.
 package struct RunReportBuilder: Sendable {
-    private let entry: AvailabilityHistory.RunLoadedFromJournal
-    private let watch: RecordedClusterHealth
-    private let probes: [ProbeMeasurements]
-    private let now: Instant
+    package let history: AvailabilityHistory
 
     package init(
         _ entry: AvailabilityHistory.RunLoadedFromJournal,
@@ -16,28 +13,30 @@ package struct RunReportBuilder: Sendable {
         probes: [ProbeMeasurements] = [],
         now: Instant
     ) {
-        (self.entry, self.watch, self.probes, self.now) = (entry, watch, probes, now)
+        history = AvailabilityHistory(cluster: entry.run.cluster, watch: watch, probes: probes, runs: [entry], now: now)
+            .showing(onlyRun: entry.run.id)
     }
 
+    package var timeline: RunTimeline { history.runs[0].timeline }
+
     /// The report that `evenkeel report --output json` prints for a run.
-    package var jsonReport: SingleRunReport {
-        SingleRunReport(
-            run: entry.run,
-            plan: entry.plan,
-            events: entry.events,
-            samples: entry.samples,
-            evictionRequests: entry.evictionRequests,
-            watch: watch,
-            probes: probes,
-            now: now,
-            isActive: entry.isActive
-        )
+    package var jsonReport: SingleRunReport { SingleRunReport(history) }
+
+    /// The nodes without the time in which they kept their pods until another node was back.
+    package var nodesWithOwnDrainTimes: [SingleRunReport.Node] {
+        history.runs[0].nodeTimelines.map { timeline in
+            var node = timeline.summary
+            node.drain = max(0, node.drain - self.timeline.evictions.waits[node.node, default: .zero].seconds)
+            return node
+        }
     }
 
     /// Builds a report that covers exactly the time of this run, with times shown in `zone`.
     package func availabilityReport(in zone: TimeZone) -> AvailabilityReport {
-        AvailabilityHistory(cluster: entry.run.cluster, watch: watch, probes: probes, runs: [entry], now: now)
-            .showing(onlyRun: entry.run.id)
-            .report(on: ReportPeriod(entry.interval(now: now), name: entry.run.id, zone: zone))
+        history.report(on: period(in: zone))
+    }
+
+    package func period(in zone: TimeZone) -> ReportPeriod {
+        ReportPeriod(history.runs[0].interval, name: timeline.record.id, zone: zone)
     }
 }

@@ -53,27 +53,12 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
     package var probes: [AvailabilityReport.ProbeStatistics]
 
     package struct Run: Hashable, Sendable, Codable {
-        package enum State: String, Hashable, Sendable, Codable, CaseIterable {
-            case finished
-            /// The run stopped early by itself, without a request from the user.
-            case halted
-            case running
-            /// The run's process ended without recording why, because of a kill, a crash or a power failure. The run
-            /// has not been resumed.
-            case crashed
-            /// The user paused or aborted the run.
-            case interrupted
-
-            /// The text of `reason` for a run that the user has aborted.
-            static let aborted: LocalizableMessage = "aborted"
-        }
-
         package var id: String
         package var cluster: String
         package var startedAt: String
         package var startedBy: String
         package var endedAt: String?
-        package var state: State
+        package var state: RunState
         /// The reason why the run stopped early.
         package var reason: LocalizableMessage?
         package var approvals: [RunApproval]?
@@ -100,17 +85,10 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var recovery: Double
         /// The number of pods that were evicted from the node.
         package var evictions: Int
-        package var steps: [PlaybookStepSummary]
-    }
-
-    package struct PlaybookStepSummary: Hashable, Sendable, Codable {
-        package var name: String
-        /// The outcome of the step's last execution.
-        package var outcome: PlaybookStepResult.Outcome
-        /// The total number of attempts over all executions of the step.
-        package var attempts: Int
-        /// The total duration of all executions of the step.
-        package var seconds: Double
+        /// Only in the report of a run.
+        package var steps: [PlaybookStepSummary]?
+        /// Only in the report of a period.
+        package var spans: [AvailabilityReport.MaintenancePhaseInterval]?
     }
 
     package struct Workload: Hashable, Sendable, Codable {
@@ -122,7 +100,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var budgets: [String]
         /// The time in which any PDB of the workload had fewer healthy pods than it requires.
         package var secondsBelowBudget: Double
-        /// The seconds in which the workload had no healthy pod, although its desired number of pods was above zero.
+        /// The seconds in which the workload wanted pods and had no healthy one, or in which one of its probes failed.
         package var secondsDown: Double
         /// The seconds in which the workload's health could not be observed. Time before its first observation is not
         /// included.
@@ -158,7 +136,7 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var evictions: Int
         /// The seconds in which a workload had fewer healthy pods than its PDB requires, summed over all workloads.
         package var secondsBelowBudget: Double
-        /// The seconds in which a workload had no healthy pod, summed over all workloads.
+        /// The seconds in which a workload was down, summed over all workloads.
         package var secondsDown: Double
         package var duration: Double
     }

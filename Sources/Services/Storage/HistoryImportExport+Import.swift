@@ -190,7 +190,7 @@ extension HistoryImportExport {
                 }
                 journals[current].runs.append(line)
             case "drains" where current == 0: journals.append(ExportedJournal())
-            case "event" where line.sequence != nil && canDecode(RunEvent.self, line),
+            case "event" where line.sequence != nil && canDecode(StoredRunEvent.self, line),
                 "intent" where line.sequence != nil && canDecode(RunEffect.self, line):
                 journals[current].entries.append(line)
                 counts.entries += 1

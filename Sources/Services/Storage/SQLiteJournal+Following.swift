@@ -62,7 +62,7 @@ extension SQLiteJournal {
             "SELECT sequence, at, event AS body, seal FROM events WHERE run = ? AND sequence > ? ORDER BY sequence"
         return try Row.fetchAll(db, sql: sql, arguments: [key, position]).map { row in
             previous = try verifiedChecksum(of: row, after: previous, key, file)
-            return TimestampedRunEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
+            return try event(in: row, of: key, file)
         }
     }
 

@@ -150,7 +150,7 @@ extension SQLiteJournal: RunJournal {
         return try Row.fetchAll(db, sql: sql, arguments: [key]).compactMap { row in
             previous = try verifiedChecksum(of: row, after: previous, key, file)
             guard row["sequence"] > first else { return nil }
-            return TimestampedRunEvent(at: Instant(milliseconds: row["at"]), event: try value(in: row, of: key, file))
+            return try event(in: row, of: key, file)
         }
     }
 }
@@ -257,6 +257,11 @@ extension SQLiteJournal {
     /// Returns the event's case name, which is the first key of its JSON. It gets its own column, for manual SQL
     /// queries.
     static func kind(in text: String) -> String { String(text.dropFirst(2).prefix { $0 != "\"" }) }
+
+    static func event(in row: Row, of run: String, _ file: String) throws -> TimestampedRunEvent {
+        let stored: StoredRunEvent = try value(in: row, of: run, file)
+        return TimestampedRunEvent(at: Instant(milliseconds: row["at"]), event: stored.event)
+    }
 
     static func value<Value: Decodable>(in row: Row, of run: String, _ file: String) throws -> Value {
         do {

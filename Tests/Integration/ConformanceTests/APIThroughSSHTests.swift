@@ -67,7 +67,7 @@ extension Conformance {
                 let playbook = try lab.writePlaybook(in: scratch, marks: marks)
                 let plan = try await machine.evenkeel(
                     "plan",
-                    "service",
+                    "maintenance",
                     "--playbook",
                     playbook,
                     "--selector",

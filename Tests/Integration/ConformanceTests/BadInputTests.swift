@@ -64,7 +64,7 @@ extension Conformance {
                 let before = try await lab.fingerprint()
                 let result = try await EvenkeelExecutable().run(
                     "plan",
-                    "service",
+                    "maintenance",
                     "--playbook",
                     playbook,
                     "--kubeconfig",
@@ -85,7 +85,7 @@ extension Conformance {
                 let settings = try lab.writeSettings(in: scratch)
                 let plan = try await EvenkeelExecutable().run(
                     "plan",
-                    "service",
+                    "maintenance",
                     "--playbook",
                     playbook,
                     "--kubeconfig",

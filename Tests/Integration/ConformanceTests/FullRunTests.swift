@@ -97,7 +97,7 @@ extension Conformance {
             func planAndRun() async throws {
                 let plan = try await evenkeel.run(
                     "plan",
-                    "service",
+                    "maintenance",
                     "--no-start-first",
                     "--playbook",
                     playbook,

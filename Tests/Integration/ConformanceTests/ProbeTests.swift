@@ -64,7 +64,7 @@ extension Conformance {
             let playbook = try lab.writePlaybook(in: scratch, marks: marks)
             let plan = try await evenkeel.run(
                 "plan",
-                "service",
+                "maintenance",
                 "--no-start-first",
                 "--playbook",
                 playbook,

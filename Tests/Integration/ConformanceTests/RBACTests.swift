@@ -54,7 +54,7 @@ extension Conformance {
                     let kubeconfig = lab.kubeconfig("powerless")
                     let plan = try await evenkeel.run(
                         "plan",
-                        "service",
+                        "maintenance",
                         "--playbook",
                         playbook,
                         "--kubeconfig",

@@ -211,7 +211,7 @@ struct RandomLabRun {
         func plan() async throws {
             let plan = try await evenkeel.run(
                 "plan",
-                "service",
+                "maintenance",
                 "--playbook",
                 playbook,
                 "--kubeconfig",

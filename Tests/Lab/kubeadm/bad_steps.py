@@ -200,18 +200,17 @@ def no_false_halt(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) 
 
     cluster.grant([HERE / "rbac-without-probe.yaml"])
     expect_finish(["podStart"], *workers)
-    cluster.grant([HERE / "rbac-2516fdf3.yaml"])
+    cluster.grant([RIGHTS])
     cluster.kubectl("delete", "services", "--all", "--namespace", "shop")
-    expect_finish(["kubeletRequests"], *workers)
+    expect_finish([], *workers)
 
     cluster.kubectl("delete", "poddisruptionbudgets", "--all", "--namespace", "shop")
     cluster.kubectl("delete", "statefulset/db", "deployment/solo", "--namespace", "shop")
     cluster.kubectl("drain", "worker-2", "--ignore-daemonsets")
     cluster.kubectl("delete", "node", "worker-2")
-    cluster.grant([RIGHTS])
     expect_finish([], *workers)
     expect_equal("checks that the runs have not made", found, expected)
-    return "a crashing workload, blocked connections, old rights, no Services and one worker halt no run"
+    return "a crashing workload, blocked connections, no right to a probe pod, no Services and one worker halt no run"
 
 
 def other_causes(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -> str:

@@ -51,9 +51,9 @@ def incidents(cluster: Cluster, evenkeel: Evenkeel) -> str:
     eviction = [{"code": "eviction", "subject": rebooted}]
     expect_equal("causes", [each["reasons"] for each in found], [plug, rollout, eviction])
     expect_equal("planned", [each["planned"] for each in found], [False, False, True])
-    # The second watch has no journal of the run, so it takes the eviction for the drain of another tool.
-    drain = [{"code": "other-drain", "subject": rebooted}]
-    expect_equal("causes without a probe", [each["reasons"] for each in found_unprobed], [plug, rollout, drain])
+    # The second watch has no journal of the run, and knows it from the cluster.
+    expect_equal("causes without a probe", [each["reasons"] for each in found_unprobed], [plug, rollout, eviction])
+    expect_equal("planned without a journal", [each["planned"] for each in found_unprobed], [False, False, True])
 
     names = ("pulled plug", "bad rollout", "planned reboot")
     texts = [compare(*each, OUTAGE_TOLERANCE_SECONDS) for each in zip(names, found, at_client)]

@@ -17,7 +17,7 @@ def rollback(cluster: Cluster, evenkeel: Evenkeel) -> str:
 
     cluster.ssh("cp-1", "apt-mark unhold kubectl")
     flags = kubelet_flags()
-    evenkeel.plan("upgrade", "--to", NEW, "--trial", playbook="kubeadm-upgrade-two-step")
+    evenkeel.plan("upgrade", "--to", NEW, "--trial", playbook="kubeadm-upgrade")
     evenkeel.succeed("run", "plan.json")
     expect_versions(cluster, control_plane=NEW, kubelets=OLD, emulated="1.33")
     expect_holds()

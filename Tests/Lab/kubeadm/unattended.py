@@ -114,7 +114,7 @@ def maintain_service(cluster: Cluster, evenkeel: Evenkeel) -> str:
     delay = datetime.fromisoformat(status["startedAt"]).timestamp() - opening
     expect(delay >= 0, f"the run began {-delay:.0f} s before its window")
     expect_equal("nodes of the run", status["nodesDone"], 2)
-    expect_equal("processes of the run", len(status["hands"]), 3)
+    expect_equal("processes of the run", len(status["sessions"]), 3)
 
     publish_kernel(cluster, 3)
     expect_quiet_after_pause(cluster, service, kernel=2)
@@ -143,7 +143,7 @@ def maintain_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_equal("the node of the next pod", [each["spec"]["nodeName"] for each in pod.pods()], ["worker-2"])
     status = pod.status()
     expect_equal("nodes of the last run", [each["node"] for each in status["nodes"]], ["worker-1"])
-    expect_equal("processes of the last run", len(status["hands"]), 2)
+    expect_equal("processes of the last run", len(status["sessions"]), 2)
 
     # If the new pod did not know that the window is already done, it would install this kernel.
     publish_kernel(cluster, 6)

@@ -76,15 +76,12 @@ struct AvailabilityTotalsTests {
         #expect(tally.plannedDowntime == .seconds(8))
         #expect(tally.unplannedDowntime == .seconds(40))
         #expect(tally.plannedOutages == 0 && tally.unplannedOutages == 1)
-        let rest = timeline.unplannedOutages(in: span(0, 100), maintenance: [span(10, 20)])
-        var unplanned = outage(20, 60, 40)
-        unplanned.repairTime = .seconds(48)
-        #expect(rest == [unplanned])
     }
 
     @Test func `an outage long after a planned one is unplanned from its own start on`() {
         let timeline = HealthTimeline([step(0, 1, 1), step(12, 0, 1), step(18, 1, 1), step(50, 0, 1), step(60, 1, 1)])
-        #expect(timeline.unplannedOutages(in: span(0, 100), maintenance: [span(10, 20)]).map(\.start) == [moment(50)])
+        let tally = AvailabilityTotals(own: timeline, window: span(0, 100), maintenance: [span(10, 20)])
+        #expect(tally.unplannedDowntime == .seconds(10) && tally.unplannedOutages == 1)
     }
 
     @Test func `the repair of an outage that crosses a border is planned only if the whole outage is`() {

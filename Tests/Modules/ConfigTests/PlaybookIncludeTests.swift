@@ -23,11 +23,6 @@ import Testing
         steps: [{name: first, run: greet}]
         """
 
-    @Test func `a copy of a playbook can include a file that is no longer built in`() throws {
-        let saved = try resolve("name: p\ninclude: library/settings.sh\nsteps: [{name: a, run: x}]").text
-        #expect(try resolve(saved).playbook.functions.map(\.file) == ["library/settings.sh"])
-    }
-
     @Test func `the steps of an included playbook come first, and the including file overrides its keys`() throws {
         let own =
             "name: p\ninclude: lib/base.yaml\nrequires: {programs: a|b}\ninputs: {A: {default: own}}\nsteps: [{name: second, run: x}]"

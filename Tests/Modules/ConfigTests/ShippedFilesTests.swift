@@ -16,8 +16,8 @@ extension Playbook {
         "ansible", "containerd-upgrade", "docker-upgrade", "k0s-upgrade", "k3s-upgrade", "kernel-reboot",
         "kubeadm-renew-certificates",
         "kubeadm-upgrade-binaries", "kubeadm-upgrade-bundle", "kubeadm-upgrade-helm",
-        "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step", "kubeadm-upgrade", "kubespray-upgrade", "node-replace",
-        "os-patch-rpm",
+        "kubeadm-upgrade", "kubespray-upgrade", "node-replace",
+
         "os-patch", "rke2-upgrade", "service-reboot", "talos-patch", "talos-upgrade",
     ]
 
@@ -51,7 +51,7 @@ extension Playbook {
         }
     }
 
-    @Test(arguments: ["kubeadm-upgrade", "kubeadm-upgrade-bundle", "kubeadm-upgrade-rpm"])
+    @Test(arguments: ["kubeadm-upgrade", "kubeadm-upgrade-bundle"])
     func `a kubeadm upgrade ends with the restart of the kubelet`(name: String) throws {
         let playbook = try playbook(name)
         for role in PlaybookNodeRole.ofNodes {
@@ -59,7 +59,7 @@ extension Playbook {
         }
     }
 
-    @Test(arguments: ["kubeadm-upgrade-bundle", "kubeadm-upgrade-rpm", "kubeadm-upgrade-two-step"])
+    @Test(arguments: ["kubeadm-upgrade-bundle"])
     func `the playbooks for kubeadm differ only in the defaults of their inputs`(name: String) throws {
         let (own, main) = (try playbook(name), try playbook("kubeadm-upgrade"))
         #expect(own.stages == main.stages && own.requires == main.requires && own.needsPatch)

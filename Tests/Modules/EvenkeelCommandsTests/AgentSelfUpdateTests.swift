@@ -82,7 +82,7 @@ extension UnattendedTests {
             try await SSHClusterFixture.takingOrders(from: "box.git", allowsPrograms: true) { site in
                 try site.writeProgram()
                 try await site.order("1.order", "--action renew --program \(site.scratch.path("next"))")
-                try await site.run("bundle 1.order --output work/1.bundle")
+                try await site.run("bundle 1.order --file work/1.bundle")
                 try await site.pushOrders()
                 try await site.pollOnce().says("the new program is in use")
                 let left = try site.scratch.names(in: "state/agent/repository-bundles")

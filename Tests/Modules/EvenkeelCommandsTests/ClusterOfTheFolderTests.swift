@@ -7,8 +7,8 @@ struct ClusterOfTheFolderTests {
     private func withTwoClusters(_ body: (ScratchFolder) async throws -> Void) async throws {
         try await ScratchFolder.with { scratch in
             try scratch.makeFolder("state/evenkeel")
-            try Project.copy("Tests/Fixtures/Released/2516fdf3/finished", to: scratch.path("state/evenkeel/busan"))
-            try Project.copy("Tests/Fixtures/Released/2516fdf3/paused", to: scratch.path("state/evenkeel/jeju"))
+            try Project.copy("Tests/Fixtures/Released/c9510a55/finished", to: scratch.path("state/evenkeel/busan"))
+            try Project.copy("Tests/Fixtures/Released/c9510a55/paused", to: scratch.path("state/evenkeel/jeju"))
             try await body(scratch)
         }
     }

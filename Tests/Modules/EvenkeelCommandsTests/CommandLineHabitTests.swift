@@ -13,7 +13,7 @@ struct CommandLineHabitTests {
         ("plan upgrade --version 1.36", "plan upgrade --to 1.36"), ("plan upgrade --version", "plan upgrade --version"),
         ("status -w", "status --watch"), ("version --client", "--version"),
         ("exec -l a -- ls -l node/a -o", "exec --selector a -- ls -l node/a -o"),
-        ("--context a --kubeconfig=b plan service", "plan maintenance --context a --kubeconfig=b"),
+        ("--context a --kubeconfig=b plan maintenance", "plan maintenance --context a --kubeconfig=b"),
         ("drain node/a --ignore-daemonsets --delete-emptydir-data=false --dry-run=client", "drain a --dry-run"),
         ("drain a --delete-emptydir-data=true", "drain a --delete-emptydir-data"),
         ("drain a --delete-local-data", "drain a --delete-emptydir-data"), ("run p --require-all", "run p"),

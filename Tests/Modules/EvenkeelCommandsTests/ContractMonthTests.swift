@@ -77,7 +77,7 @@ extension EndToEndTests {
                 let allowed = (1 - target) * workloads * month
                 add("objectives.\(index)", ["target": target])
                 add(
-                    "objectives.\(index).felt.measured",
+                    "objectives.\(index).measured",
                     [
                         "availability": up(spent, of: workloads * observed), "secondsSpent": spent,
                         "secondsAllowed": allowed,
@@ -85,10 +85,10 @@ extension EndToEndTests {
                 )
             }
             add(
-                "objectives.0.felt.measured.workloads",
+                "objectives.0.measured.workloads",
                 ["0.availability": up(web, of: observed), "1.availability": up(api, of: observed)]
             )
-            add("objectives.1.felt.measured.workloads", ["0.availability": up(gateway, of: observed)])
+            add("objectives.1.measured.workloads", ["0.availability": up(gateway, of: observed)])
             return figures
         }
 
@@ -107,34 +107,32 @@ extension EndToEndTests {
                     #expect(abs(value - expected[path, default: .nan]) <= (value > 1 ? 0.0011 : 1e-9), "\(path)")
                 }
                 try await site.run("\(Self.month) --all-workloads").prints(
-                    "target MISSED for shop/*, Payments",
+                    "target was MISSED for shop/*, Payments",
                     "99.433 % up",
                     "NO OBJECTIVE"
                 )
             }
         }
 
-        @Test func `the older keys, columns and metrics still count pods, and all workloads`() async throws {
+        @Test func `the JSON, the CSV and the metrics have the verdict of the pages`() async throws {
             try await withMonth { site in
                 let json = try await site.run("\(Self.month) -o json --all-workloads").json
-                #expect(json.at("objectives.kept") == [true, false, true])
+                #expect(json.at("objectives.kept") == [false, false, true])
                 #expect(json.at("overall.measured.secondsDown") == 35_689)
                 try await site.run("\(Self.month) -o csv --table objectives").prints(
-                    ",met,99.955,met,99.955,3420,",
-                    ",missed,99.816,14219,shop/web"
+                    ",missed,99.816,missed,99.816,14219,"
                 )
                 let lines = try await site.run("\(Self.month) -o openmetrics").output.split(separator: "\n").filter {
                     $0.contains("shop/*")
                 }
-                #expect(lines.first { $0.hasPrefix("evenkeel_objective_met") }?.suffix(4) == " 1.0")
-                #expect(lines.first { $0.hasPrefix("evenkeel_objective_felt_met") }?.suffix(4) == " 0.0")
+                #expect(lines.first { $0.hasPrefix("evenkeel_objective_met") }?.suffix(4) == " 0.0")
             }
         }
 
         @Test func `each --workload counts, and a wrong one among them is refused`() async throws {
             try await withMonth { site in
                 let line = "\(Self.month) --workload 'shop/*' --workload 'payments/*' --workload data/postgres"
-                try await site.run(line).prints("5 incidents", "target MISSED for shop/*, Payments")
+                try await site.run(line).prints("5 incidents", "target was MISSED for shop/*, Payments")
                 try await site.run("\(line) --workload data/pg", exits: 64).complains(
                     "--workload data/pg: no such workload"
                 )

@@ -10,7 +10,7 @@ import Testing
 struct DemoTests {
     @Test(.thorough) func `the demo succeeds and leaves only the requested record folder`() async throws {
         try await ScratchFolder.with { scratch in
-            try await scratch.run("demo --keep record")
+            try await scratch.run("demo --state-dir record")
                 .says("see the run in a browser: http://127.0.0.1:", "The record is kept: evenkeel report --state-dir ")
                 .says("was slow. Nodes that were upgraded meanwhile: ", "The bad patch: it stopped at worker-")
                 .says("uncordoned, with its steps undone")
@@ -22,8 +22,8 @@ struct DemoTests {
 
     @Test func `a folder with an unfinished run is refused before the fake cluster starts`() async throws {
         try await ScratchFolder.with { scratch in
-            try Project.copy("Tests/Fixtures/Released/aedf5816/paused", to: scratch.path("record"))
-            try await scratch.run("demo --keep record", exits: 64).says("name another folder").omits(
+            try Project.copy("Tests/Fixtures/Released/c9510a55/paused", to: scratch.path("record"))
+            try await scratch.run("demo --state-dir record", exits: 64).says("name another folder").omits(
                 "simulated cluster"
             )
         }

@@ -157,7 +157,7 @@ import Testing
     private static let replacements: KeyValuePairs = [
         "/etc/evenkeel/": "",
         // Other tests use these folders of this machine.
-        " /run/evenkeel-locks /var/tmp/evenkeel /var/lib/evenkeel": "",
+        " /run/evenkeel-locks /var/tmp/evenkeel-uploads-* /var/lib/evenkeel": "",
         "--canary 1:10m": "--canary 1:1s",
         // The default number of simulated runs takes minutes in a debug build.
         "evenkeel rehearse plan.json": "evenkeel rehearse plan.json --quick --runs 20",
@@ -246,7 +246,7 @@ import Testing
     private static func reads(_ text: String, _ name: String) -> Bool {
         let words = text.split(separator: " ").map(String.init)
         guard let place = words.firstIndex(where: { $0 == name || $0.hasPrefix("\(name)/") }) else { return false }
-        return !["--save", "--output", "--names", "--keep", ">", "evenkeel"].contains(words[place - 1])
+        return !["--save", "--output", "--names", "--state-dir", ">", "evenkeel"].contains(words[place - 1])
     }
 
     private static func provide(_ name: String, at site: HandbookFixture) async throws {

@@ -69,7 +69,7 @@ struct FirstStepsTests {
         try await ScratchFolder.with { try await $0.shell(script).prints(exactly: "plan playbook\n") }
     }
 
-    @Test(arguments: [("os-", "os-patch os-patch-rpm os-own.yaml"), ("site/", "site/own.yaml")])
+    @Test(arguments: [("os-", "os-patch os-own.yaml"), ("site/", "site/own.yaml")])
     func `bash completes the built-in playbooks and files`(typed: String, offered: String) async throws {
         let script = #"""
             "$0" completion bash > words

@@ -73,7 +73,7 @@ extension UnattendedTests {
         @Test func `an interrupted bundle download is resumed`() async throws {
             try await with { site, web in
                 try site.writeProgram()
-                try await site.order("1.order", "--action renew --program next", for: "--site \(Self.reports)")
+                try await site.order("1.order", "--action renew --program next", for: "--reports \(Self.reports)")
                 try await site.run("bundle 1.order --file web/in/1.bundle")
                 try site.scratch.write("1.bundle\n", to: "web/in/orders.txt")
                 try await site.shell(

@@ -73,28 +73,20 @@ struct HelpTests {
         #expect(text.matches(of: retired).map { String(text[$0.range]) } == [])
     }
 
-    /// Each line of `Tests/Fixtures/Released/…/commands.txt` has a command, its arguments, and its options; `=` takes a value.
-    @Test(arguments: ["56e6140", "aedf5816", "2516fdf3", "82bf5c7f"])
-    func `every command and option of a released program is still there`(release: String) throws {
-        let file = Project.file("Tests/Fixtures/Released/\(release)/commands.txt")
+    /// Each line of `commands.txt` has a command and its options; `=` takes a value.
+    @Test func `every command and option of release 1_2 is still there`() throws {
+        let file = Project.file("Tests/Fixtures/Released/c9510a55/commands.txt")
         let lines = try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
         #expect(lines.count > 25)
         for line in lines {
-            let parts = line.split(separator: ":", maxSplits: 1).map(String.init)
-            let command = DeprecatedCLINames.modernized(parts[0].split(separator: " ").map(String.init))
-            let path = ["evenkeel"] + command
-            let entry = try #require(Self.entries.first { $0.path == path }, "\(parts[0]) is gone")
-            // Hidden options also count.
+            let words = line.replacing(":", with: "").replacing("=", with: "").split(separator: " ").map(String.init)
+            let command = Array(words.prefix { !$0.hasPrefix("-") })
+            let entry = try #require(Self.entries.first { $0.path == ["evenkeel"] + command }, "\(command) is gone")
             let text = Evenkeel.helpMessage(for: entry.command, includeHidden: true, columns: 200)
-            for option in parts.dropFirst().joined().split(separator: " ") where option.hasPrefix("-") {
-                let name = DeprecatedCLINames.modernized(command + [String(option).replacing("=", with: "")])[
-                    command.count
-                ]
-                let pattern = try Regex("(^|[ ,/])\(NSRegularExpression.escapedPattern(for: name))([ ,/]|$)")
-                    .anchorsMatchLineEndings()
+            for name in words.dropFirst(command.count) {
+                let pattern = try Regex("(^|[ ,/])\(name)([ ,/]|$)").anchorsMatchLineEndings()
                 let isNotNeeded = NormalizedArguments(command + [name]).arguments == command
-                let isThere = text.contains(pattern) || isNotNeeded
-                #expect(isThere, "\(parts[0]) \(option)")
+                #expect(text.contains(pattern) || isNotNeeded, "\(command) \(name)")
             }
         }
     }

@@ -3,8 +3,6 @@ import Subprocess
 import TestSupport
 import Testing
 
-private let earlierProgram = ProcessInfo.processInfo.environment["EVENKEEL_EARLIER"]
-
 enum SoakTestSettings {
     static let runs = Int(ProcessInfo.processInfo.environment["EVENKEEL_SOAK"] ?? "") ?? 0
 }
@@ -101,69 +99,6 @@ extension EndToEndTests {
                     try #require(kills < 200, "seed \(seed) comes to no end")
                 }
                 await site.expectDoneOnce()
-            }
-        }
-    }
-
-    /// Checks that this release finishes a run that an earlier release started. `EVENKEEL_EARLIER` is the path of the
-    /// earlier program.
-    @Suite(.enabled(if: earlierProgram != nil, "in the slow test compatibility")) struct EarlierReleaseTests {
-        static let moments = [": cordoned", " leaves", "drained", "count: done", ": verified", ": uncordoned"]
-
-        @Test(arguments: ["pa$word", "a b # c", #"a\b"#, "~/x;", #""CORP\\svc""#, "'it'\\''s'", "plain"])
-        func `a secret has the value that the earlier release gave it, or a warning names its line`(
-            text: String
-        ) async throws {
-            try await SSHClusterFixture.with(script: #"printf '%s\n' "$TOKEN" >>"$SERVICED""#) { site in
-                try site.requireToken(text)
-                let earlier = EvenkeelProcess(folder: site.scratch.folder, program: earlierProgram)
-                let plan = try await earlier.run("plan service \(SSHClusterFixture.selection) --output json".unwrapped)
-                try site.scratch.write(plan.ends(.exited(0)).output, to: "plan.json")
-                try await site.shell(": >serviced")
-                _ = try await earlier.run("run plan.json --input-file secrets --state a".unwrapped)
-                let before = site.scratch.lines("serviced")
-                try await site.plan()
-                let run = try await site.run("run plan.json --input-file secrets --state b")
-                let value = try #require(site.scratch.lines("serviced").dropFirst(before.count).first)
-                // Releases differ only in values that begin with a quote.
-                if text.first == "'" || text.first == "\"" {
-                    run.says("secrets:1")
-                } else {
-                    #expect(value == before.first ?? text)
-                }
-            }
-        }
-
-        @Test func `commands end with the exit codes of the earlier release`() async throws {
-            try await SSHClusterFixture.with { site in
-                let earlier = EvenkeelProcess(folder: site.scratch.folder, program: earlierProgram)
-                let lines = [
-                    "plan service", "plan service --max-out 0", "plan upgrade --to 1.2.3", "plan replace nobody",
-                    "run missing.json", "resume --state none", "status --state none", "doctor",
-                ]
-                for line in lines {
-                    let (old, new) = (try await earlier.run(line.unwrapped), try await site.tool.run(line.unwrapped))
-                    #expect(new.status == old.status, "\(line): \(old.errors) \(new.errors)")
-                }
-            }
-        }
-
-        @Test(arguments: moments, ["--state a", "--from-cluster --state b"])
-        func `a run killed during a node is finished from its state folder or from the cluster`(
-            text: String,
-            from: String
-        ) async throws {
-            try await SSHClusterFixture.with { site in
-                await site.cordon(SSHClusterFixture.bystander)
-                let earlier = EvenkeelProcess(folder: site.scratch.folder, program: earlierProgram)
-                let planned = try await earlier.run(
-                    "plan service \(SSHClusterFixture.selection) --output json".unwrapped
-                )
-                try site.scratch.write(planned.ends(.exited(0)).output, to: "plan.json")
-                let killed = try await earlier.run("run plan.json --verbose --state a".unwrapped) { $0.contains(text) }
-                killed.ends(.signaled(9))
-                await site.releaseLease()
-                try await site.finish("resume \(from.replacing("--from-cluster", with: site.fromCluster()))")
             }
         }
     }

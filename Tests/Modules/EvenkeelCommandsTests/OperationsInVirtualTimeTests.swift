@@ -47,7 +47,7 @@ struct OperationsInVirtualTimeTests {
             try await journal.begin(
                 RunMetadata(id: "run-1", startedAt: time.now, startedBy: "kim", cluster: "shop", plan: text)
             )
-            var states: [RunHistory.RunLifecycleState] = []
+            var states: [RunState] = []
             let operation = StatusOperation(JournalLocation(stateFolder: site.scratch.folder), waitsForEnd: true)
             let result = try await operation.run(in: OperationContext(time: time) { _ in }) {
                 states.append($0.report.state)

@@ -28,6 +28,7 @@ struct OperationsPageTests {
         "gate “…”: …": "a gate that stays closed halts the run before any cordon",
         "… is the last pod that serves, and its successor might not start: …":
             "a node whose last pod would not come back is passed over",
+        "The run is on another computer": "status, logs and report show a run that only the cluster has",
         "The clock was changed": "a run survives a clock jump, and journal timestamps never go back",
     ]
 

@@ -7,7 +7,8 @@ struct PlanOutputTests {
     private let plan = "plan maintenance --snapshot"
 
     @Test(arguments: [
-        ("plan-service.txt", "service"), ("plan-service-two-out.txt", "service --max-out 2 --default-budget none"),
+        ("plan-service.txt", "maintenance"),
+        ("plan-service-two-out.txt", "maintenance --max-out 2 --default-budget none"),
         ("plan-upgrade.txt", "upgrade --to 1.36.2"), ("plan-nothing.json", "upgrade --to 1.35.4 --output json"),
         ("plan-upgrade.json", "upgrade --to 1.36.2 --playbook patch.yaml --output json"),
     ])

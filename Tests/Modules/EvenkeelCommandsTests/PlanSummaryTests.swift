@@ -25,15 +25,6 @@ struct PlanSummaryTests {
         return Set(plan.at("waves.nodes").items.flatMap(\.strings))
     }
 
-    @Test func `already maintained nodes are skipped, even if one of them no longer exists`() async throws {
-        try await ScratchFolder.with { scratch in
-            try FileManager.default.copyItem(atPath: Self.snapshot.path, toPath: scratch.path("all.json"))
-            let all = try await Self.plannedNodes("all.json", in: scratch)
-            let rest = try await Self.plannedNodes("all.json --served node-001 --served gone", in: scratch)
-            #expect(all.contains("node-001") && rest == all.subtracting(["node-001"]))
-        }
-    }
-
     @Test func `the last lines show the result and the best fix, which unblocks the nodes that it names`()
         async throws
     {

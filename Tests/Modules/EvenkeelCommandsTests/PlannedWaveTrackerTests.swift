@@ -11,8 +11,9 @@ struct PlannedWaveTrackerTests {
         Wave(number: index + 1, rounds: 1, nodes: nodes, moves: [])
     }
 
-    private static func waveEvents(of waves: WaveStartAndEndDetector, _ events: [RunEvent]) -> [String] {
-        events.flatMap { waves.translate($0) }.compactMap { event in
+    private static func waveEvents(of waves: PlannedWaveTracker, _ events: [RunEvent]) -> [String] {
+        var waves = waves
+        return events.flatMap { waves.translate($0) }.compactMap { event in
             switch event {
             case .waveAdmitted(let wave, _): "\(wave) starts"
             case .waveFinished(let wave): "\(wave) ends"
@@ -28,12 +29,12 @@ struct PlannedWaveTrackerTests {
             .uncordoned(node: "a"), .verified(node: "b"), .uncordoned(node: "b"), .waveFinished(wave: 1),
         ]
         let whole = ["1 starts", "2 starts", "2 ends", "1 ends"]
-        #expect(Self.waveEvents(of: WaveStartAndEndDetector(Self.plan), events) == whole)
+        #expect(Self.waveEvents(of: PlannedWaveTracker(Self.plan), events) == whole)
         // A new process resumes after the eighth event.
         let start = Instant(milliseconds: 0)
         let past = events.prefix(8).map { TimestampedRunEvent(at: start, event: $0) }
         #expect(
-            Self.waveEvents(of: WaveStartAndEndDetector(Self.plan, after: past), Array(events.dropFirst(8))) == [
+            Self.waveEvents(of: PlannedWaveTracker(Self.plan, after: past), Array(events.dropFirst(8))) == [
                 "1 ends"
             ]
         )
@@ -41,6 +42,6 @@ struct PlannedWaveTrackerTests {
 
     @Test func `a node that is uncordoned before its maintenance does not end a wave`() {
         let events: [RunEvent] = [.cordoned(node: "c"), .drained(node: "c"), .uncordoned(node: "c")]
-        #expect(Self.waveEvents(of: WaveStartAndEndDetector(Self.plan), events) == ["2 starts"])
+        #expect(Self.waveEvents(of: PlannedWaveTracker(Self.plan), events) == ["2 starts"])
     }
 }

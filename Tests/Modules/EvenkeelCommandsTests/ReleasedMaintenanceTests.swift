@@ -3,8 +3,8 @@ import Foundation
 import Simulation
 import Testing
 
-extension UnattendedTests {
-    /// Checks that unattended maintenance continues from state that release 1260579e wrote. The recorded windows have
+extension EndToEndTests {
+    /// Checks that unattended maintenance continues from state that the releases wrote. The recorded windows have
     /// passed, so each test sets its own.
     struct ReleasedMaintenanceTests {
         /// The settings of each service, without the windows.
@@ -12,16 +12,16 @@ extension UnattendedTests {
             "maintain": #"maintenance: [{playbook: playbook.yaml, selector: "\#(selector("worker-5,worker-9"))"}]"#,
             "agent": "orders: {site: practice, from: site/orders, reports: site/reports, signers: site/signers}",
         ]
-        /// The closing time, in milliseconds, of the window that the release's records mark as done.
-        private static let doneWindow = "1798329540000"
-        /// A later build wrote these two states, but its `maintain` command was the same as in the release.
         private static let waitingRuns = ["waiting-stopped", "waiting-killed"]
 
         private static func selector(_ nodes: String) -> String { "kubernetes.io/hostname in (\(nodes))" }
 
-        @Test(arguments: ["maintain", "agent"])
-        func `a window that was done is not done again, and the next one is`(service: String) async throws {
-            try await OldReleaseFixture.with(state: service) { site in
+        @Test(arguments: ["maintain", "agent"], OldReleaseFixture.releases.dropFirst())
+        func `a window that was done is not done again, and the next one is`(
+            service: String,
+            release: String
+        ) async throws {
+            try await OldReleaseFixture.with(state: service, of: release) { site in
                 func look(in window: OldReleaseFixture.Window, exits code: Int32 = 0) async throws -> FakeAPIJSONValue {
                     let lines = try #require(Self.settings[service])
                     try site.writeSettings("\(lines)\nwindows: [\(window.text)]")
@@ -30,13 +30,14 @@ extension UnattendedTests {
                 }
                 await site.annotate("worker-5", ["evenkeel.io/hold": "2099-01-02"])
                 let (done, record) = (OldReleaseFixture.Window(from: -60, to: 120), "state/maintenance/record.json")
-                try site.scratch.replace(Self.doneWindow, with: "\(done.closing.milliseconds)", in: record)
+                let closing = try #require(try site.scratch.text(record).firstMatch(of: /"done":\{"playbook":(\d+)/)).1
+                try site.scratch.replace(String(closing), with: "\(done.closing.milliseconds)", in: record)
                 let released = try await site.status()
                 #expect(released.at("state") == "finished")
 
-                let same = try await look(in: done)
+                let same = try await look(in: done, exits: service == "maintain" && release != "1260579e" ? 6 : 0)
                 #expect(same.at("run") == released.at("run"))
-                #expect(same.at("maintenance.entries") == [])
+                #expect(same.at("maintenance.entries.outcome") == (release == "1260579e" ? [] : ["partlyDone"]))
                 #expect(await site.evictions() == [])
 
                 let next = try await look(

@@ -58,7 +58,7 @@ struct RepeatedOptionTests {
 
     @Test(arguments: [
         ("plan maintenance -l a=b --selector c=d", "--selector is given 2 times"),
-        ("status --state a --state-dir=b", "--state-dir is given 2 times"),
+        ("status --state-dir a --state-dir=b", "--state-dir is given 2 times"),
         ("--context a doctor --context b", "--context is given 2 times"),
         ("history -o json -o text", "--output is given 2 times"),
         ("--log-file a --log-file b", "--log-file is given 2 times"),

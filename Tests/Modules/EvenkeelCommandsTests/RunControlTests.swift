@@ -96,7 +96,7 @@ extension EndToEndTests {
         @Test func `abort uncordons nodes whose maintenance has not started`() async throws {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 try await site.kill("run plan.json --verbose", at: " leaves")
-                #expect(try await site.status().at("state") == "brokenOff")
+                #expect(try await site.status().at("state") == "crashed")
                 try await site.run("abort --output json")
                 #expect(await site.cordoned() == [SSHClusterFixture.bystander])
                 #expect(site.maintainedNodes.isEmpty)

@@ -17,7 +17,7 @@ struct ShellAssignmentTests {
 
     @Test(arguments: sameAsShell)
     func `a value is parsed as sh parses it`(line: String, value: String) async throws {
-        let assignment = try #require(try DotEnvLine.parse(line[...]))
+        let assignment = try #require(try DotEnvLine(line: line[...]))
         #expect(assignment.name == "A" && assignment.value == value, "\(assignment)")
         let script = line + "\nprintf %s \"$A\""
         let shell = try await Subprocess.run(.name("sh"), arguments: ["-c", script], output: .string(limit: 1000))
@@ -26,39 +26,34 @@ struct ShellAssignmentTests {
 
     @Test(arguments: ["two words", "a&b", "it's", #"hunter2 "of" wolves"#, "https://host/?a=1&b=(2)"])
     func `a value that is not a single shell word is taken literally`(value: String) throws {
-        #expect(try DotEnvLine.parse("A=\(value)")?.value == value)
+        #expect(try DotEnvLine(line: "A=\(value)")?.value == value)
     }
 
-    private func read(_ line: String) throws -> (values: [String: String], warnings: [String]) {
+    private func read(_ line: String) throws -> [String: String] {
         let file = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
         defer { try? FileManager.default.removeItem(atPath: file) }
         let text = Data("  # a comment\r\n\r\n\(line)\r\n".utf8)
         try #require(
             FileManager.default.createFile(atPath: file, contents: text, attributes: [.posixPermissions: 0o600])
         )
-        var warnings: [String] = []
-        return (try PlaybookInputParser.read(file: file) { warnings.append($0) }, warnings)
+        return try PlaybookInputParser.read(file: file)
     }
 
-    private static let literalValues = [
+    private static let ambiguousValues = [
+        #""${wolves}""#,
         "$wolves", "`wolves`", "$(cat wolves)", #"a\wolves"#, #"{"a":"wolves"}"#, " wolves", "wolves;", "wolves B=2",
         #""wolves"#, "'a' wolves", "~/wolves", #"a"b #wolves""#, "wolves # or sheep",
     ]
 
-    @Test(
-        arguments: literalValues.map { ($0, $0) } + [(#""${wolves}""#, "${wolves}"), (#""a\\wolves""#, #"a\wolves"#)]
-    )
-    func `a line with two meanings is taken, and a warning has its number but not its text`(
-        text: String,
-        value: String
-    ) throws {
-        let (values, warnings) = try read("A=\(text)")
-        #expect(values == ["A": value])
-        #expect(warnings.count == 1 && warnings.allSatisfy { $0.contains(":3: ") && !$0.contains("wolves") })
+    @Test(arguments: ambiguousValues)
+    func `a line with two meanings is refused with its number, and its text is not shown`(text: String) throws {
+        let refusal = "\(try #require(#expect(throws: UserError.self) { try read("A=\(text)") }))"
+        #expect(refusal.contains(":3: ") && !refusal.contains("wolves"), "\(refusal)")
     }
 
-    @Test(arguments: ["A=wolves", #"A='$a \ "b"'"#, #"export A="a b""#])
-    func `a clear line gets no warning`(line: String) throws { #expect(try read(line).warnings.isEmpty) }
+    @Test func `comments and the line ends of Windows are ignored`() throws {
+        #expect(try read(#"export A="a b""#) == ["A": "a b"])
+    }
 
     @Test func `a line without an equals sign is refused with its number, and its text is not shown`() throws {
         let refusal = "\(try #require(#expect(throws: UserError.self) { try read("export wolves") }))"

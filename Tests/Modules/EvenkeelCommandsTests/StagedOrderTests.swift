@@ -211,7 +211,11 @@ struct StagedOrderTests {
             try await site.pollOnce()
             #expect(site.maintainedNodes.isEmpty)
             try await site.run(Self.deliver).prints("all sites are done")
-            try await site.overview("--output html").prints("6.1.0-29-amd64", "0 days ago", "stage 1 of 1")
+            try await site.overview("--output html").prints(
+                "6.1.0-29-amd64",
+                "0 days ago",
+                #"stage <span translate="no">1</span> of"#
+            )
 
             let month = "\(SSHClusterFixture.now)".prefix(7)
             try await site.overview("--month \(month) --save month").ends(.exited(1)).says("orders.sendReports")

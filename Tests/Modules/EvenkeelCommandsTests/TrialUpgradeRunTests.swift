@@ -100,12 +100,12 @@ extension EndToEndTests {
             ]
             try await withTrial { site in
                 for (arguments, reason) in refusals {
-                    let result = try await site.run("plan upgrade --way-back --to \(arguments)", exits: nil)
+                    let result = try await site.run("plan upgrade --trial --to \(arguments)", exits: nil)
                     #expect(result.says(reason).status != .exited(0))
                 }
                 try await site.run("run plan.json")
                 await site.setServerVersion(Self.new)
-                try await site.run("run --back", exits: nil).says("no longer behaves as v1.35.4")
+                try await site.run("run --rollback", exits: nil).says("no longer behaves as v1.35.4")
                 try await endTrial(site)
                 let waiver = "{rule: version-note, subject: worker-1, until: 2099-01-01, reason: after the trial}"
                 try site.scratch.replace("policy: {", with: "policy: {waivers: [\(waiver)], ", in: "evenkeel.yaml")

@@ -57,7 +57,7 @@ extension EndToEndTests {
                 halt.complains("cannot undo \(node)", "no undo").omits("evenkeel undo")
                 try await site.run("undo \(node) --state-dir s", exits: 1).complains("\u{201C}count\u{201D}", "no undo")
                 #expect(await site.cordoned() == [node])
-                #expect(try await site.status("--state-dir s").at("hands").items.count == 1)
+                #expect(try await site.status("--state-dir s").at("sessions").items.count == 1)
             }
         }
 

@@ -1,5 +1,6 @@
 import Execution
 import Planning
+import Rollout
 import Testing
 
 struct AbortedPatchTests {

@@ -39,23 +39,17 @@ struct PackageFolderPlaybookTests {
         }
     }
 
-    @Test func `the package folder of earlier releases is used unless the new folder exists`() async throws {
+    @Test func `a package folder that is missing or empty, or that others may change, is refused`() async throws {
         try await PackageScripts.run("service-reboot", with: .apt) { machine, site in
             let none = try await machine.perform()
             #expect(none.last?.output.contains("there is no folder \(Self.folder): make it as root") == true)
-            try await machine.command(
-                site.make("one", "1", in: "/old") + site.install("/old")
-                    + site.make("one", "2", in: "/var/tmp/evenkeel")
-            )
-            #expect(try await machine.perform().failureText == nil)
-            #expect(try await machine.command("one") == "one 2\n")
-            try await machine.command("chown nobody /var/tmp/evenkeel")
-            let refused = try await machine.perform()
-            #expect(refused.last?.output.contains("others than root may change /var/tmp/evenkeel: ") == true)
             try await machine.command("mkdir \(Self.folder)")
             #expect(
                 try await machine.perform().last?.output.contains("there is no .deb file in \(Self.folder)") == true
             )
+            try await machine.command(site.make("one", "2", in: Self.folder) + "chown nobody \(Self.folder)")
+            let refused = try await machine.perform()
+            #expect(refused.last?.output.contains("others than root may change \(Self.folder): ") == true)
         }
     }
 }

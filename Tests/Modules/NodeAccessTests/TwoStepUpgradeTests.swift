@@ -48,7 +48,7 @@ struct TwoStepUpgradeTests {
         as role: PlaybookNodeRole = .firstControlPlane,
         _ body: (DisposableMachine) async throws -> Void
     ) async throws {
-        try await DisposableMachine.run("kubeadm-upgrade-two-step", as: role, inputs: ["SNAPSHOT_DIR": "none"]) {
+        try await DisposableMachine.run("kubeadm-upgrade", as: role, inputs: ["SNAPSHOT_DIR": "none"]) {
             machine in
             try await FakeKubeadmNode.install(
                 on: machine,

@@ -35,7 +35,7 @@ struct UpdatePlaybookTests {
         #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .alreadyDone])
     }
 
-    @Test(arguments: [("os-patch", PackageManager.apt), ("os-patch-rpm", .dnf), ("os-patch", .zypper)])
+    @Test(arguments: [("os-patch", PackageManager.apt), ("os-patch", .dnf), ("os-patch", .zypper)])
     func `os-patch reports a lost source and an interrupted update, then updates all but held packages`(
         name: String,
         manager: PackageManager
@@ -174,7 +174,7 @@ struct UpdatePlaybookTests {
     }
 
     @Test func `Amazon Linux requires the RELEASE input`() async throws {
-        try await PackageScripts.run("os-patch-rpm", with: .dnf) { machine, site in
+        try await PackageScripts.run("os-patch", with: .dnf) { machine, site in
             try await machine.command(
                 site.make("one", "1", in: "/source") + site.install("/source") + site.publish
                     + "rm /etc/dnf/vars/releasever; echo 'PRETTY_NAME=\"Amazon Linux 2023.9\"' >/etc/os-release"

@@ -43,8 +43,8 @@ struct DamagedReportTests {
                 )?.report
             else { continue }
             let statuses = RemoteSiteStatus.all([report], now: Self.now)
-            #expect(RemoteSitesTableRenderer(statuses, now: Self.now).text(width: 120, color: false).contains("first"))
-            #expect(RemoteSitesHTMLRenderer(statuses, now: Self.now, language: .ko).text.contains("first"))
+            #expect(SitesOverview(statuses, now: Self.now).forTerminal.text(width: 120, color: false).contains("first"))
+            #expect(SitesOverview(statuses, now: Self.now).page(in: .ko).html.contains("first"))
             var record = DeskRecord()
             let known = record.begin(statuses, now: Self.now)
             #expect(

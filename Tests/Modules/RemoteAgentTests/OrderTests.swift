@@ -73,7 +73,9 @@ struct OrderTests {
         defer { try? FileManager.default.removeItem(at: file) }
         var older = PersistedAgentState()
         (older.serial, older.lastOrderDigest) = (4, text.digest)
-        try older.write(to: file.path)
+        var json = try #require(JSONSerialization.jsonObject(with: JSONEncoder().encode(older)) as? [String: Any])
+        for key in ["version", "lastStart", "cancelledSerial", "stops", "acceptedOrders"] { json[key] = nil }
+        try JSONSerialization.data(withJSONObject: json).write(to: file)
         let record = try PersistedAgentState.read(from: file.path)
         let (earlier, other) = (try Self.signed(3, .pause), try Self.signed(4, .pause))
         #expect(!record.isPending(stop: last, text, standing: nil))
@@ -81,14 +83,17 @@ struct OrderTests {
         #expect(record.isPending(stop: other.0, other.1, standing: nil))
     }
 
-    @Test func `a standing order shows its validity, and older agents reject one with an end date`() throws {
+    @Test func `a standing order shows its validity, and is read in every version`() throws {
         var (order, _) = try Self.signed(5, .maintain)
         #expect(order.validityText == "valid until it is revoked, if the site takes it before \(Self.end)")
         let until = Self.now + .seconds(30)
         order.setExpiry(at: until)
         #expect(order.validityText == "valid until \(until), if the site takes it before \(until)")
-        #expect(order.apiVersion != "evenkeel/v1")
-        try order.validate(Self.site())
+        #expect(order.apiVersion == "evenkeel/v4")
+        for version in 1...4 {
+            order.apiVersion = "evenkeel/v\(version)"
+            try SignedDocument(order).read(WorkOrder.self).validate(Self.site())
+        }
     }
 
     @Test func `only signatures may follow the signed text`() throws {

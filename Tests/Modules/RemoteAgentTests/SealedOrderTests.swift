@@ -5,7 +5,7 @@ import Testing
 
 @testable import RemoteAgent
 
-/// Tests an order for three sites with one cluster ID. The agent of ulsan is of release 1.1.
+/// Tests an order for three sites with one cluster ID.
 struct SealedOrderTests {
     private static let names = ["busan", "daegu", "ulsan"]
 
@@ -17,7 +17,7 @@ struct SealedOrderTests {
             OrderRecipient(name: name, cluster: "same", serial: 5 + index, stage: index + 1, waiver: "only at \(name)")
         }
         order.address(to: sites, asGroup: true, at: now)
-        return try WorkOrderFile(order, olderAgents: ["ulsan"], salt: [1, 2, 3], path: path)
+        return try WorkOrderFile(order, salt: [1, 2, 3], path: path)
     }
 
     @Test(arguments: names) func `a site gets its own serial number and waivers, and no word about the others`(
@@ -39,9 +39,9 @@ struct SealedOrderTests {
     }
 
     @Test(arguments: [
-        ("\"daegu\"", "\"jeju\""), ("\"daegu\"", "\"busan\""), ("only at ulsan", "anything"), ("FOR THE DESK", ""),
+        ("\"daegu\"", "\"jeju\""), ("\"daegu\"", "\"busan\""), ("FOR THE DESK", ""),
     ])
-    func `a signer cannot be shown other sites or another copy than those that are signed`(
+    func `a signer cannot be shown other sites than those that are signed`(
         old: String,
         new: String
     ) async throws {
@@ -55,6 +55,26 @@ struct SealedOrderTests {
                 encoding: .utf8
             )
             #expect(throws: (any Error).self) { try WorkOrderFile(path) }
+        }
+    }
+
+    @Test(arguments: ["only at ulsan", "anything"])
+    func `a site's own copy in a stored file counts only if it says the same as the order`(waiver: String) async throws
+    {
+        try await inFolder { folder in
+            let (path, file) = (folder + "/up.order", try makeOrder())
+            var site = try #require(file.order.sites?.last)
+            site.waivers = [waiver]
+            let copy = try SignedDocument(file.order.part(of: site))
+            let list = Self.names.map { name in
+                [
+                    "name": name, "cluster": "same",
+                    "copy": name == site.name ? String(decoding: copy.fileContents, as: UTF8.self) : nil,
+                ]
+            }
+            let deskPart = try Data("\(SignedDocument.deskPartMarker)\n".utf8) + JSONEncoder().encode(list)
+            try (file.text.fileContents + deskPart).write(to: URL(filePath: path))
+            #expect((try? WorkOrderFile(path))?.digest(at: site.name) == (waiver == "anything" ? nil : copy.digest))
         }
     }
 

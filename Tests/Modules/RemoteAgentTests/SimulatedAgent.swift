@@ -7,7 +7,7 @@ import Planning
 
 /// The real rules of an agent. Its plans and runs are simulated, and a run ends at the next poll.
 struct SimulatedAgent {
-    private(set) var state = PersistedAgentState(stopOrderDigests: [], cancelledSerial: 0)
+    private(set) var state = PersistedAgentState()
     private var orders: [(order: WorkOrder, digest: String)] = []
     private var readFiles: Set<String> = []
     /// The number of orders with the action `check` that the agent has taken.
@@ -95,7 +95,7 @@ struct SimulatedAgent {
             serial: state.serial
         )
         (report.stagedOrders, report.rules) = (state.stagedOrders.map(\.progress), SiteOrderRules(approvals: 1))
-        report.acceptedOrders = state.acceptedOrders ?? []
+        report.acceptedOrders = state.acceptedOrders
         return report
     }
 }

@@ -14,7 +14,7 @@ struct SimulatedDesk {
     private func file(_ order: WorkOrder, for sites: [OrderRecipient], at now: Instant) throws -> WorkOrderFile {
         var order = order
         order.address(to: sites, asGroup: sites.count > 1, at: now)
-        return try WorkOrderFile(order, olderAgents: [], salt: Array("\(now) \(order.action)".utf8), path: "")
+        return try WorkOrderFile(order, salt: Array("\(now) \(order.action)".utf8), path: "")
     }
 
     private func recipient(_ site: SimulatedSites.Site) -> OrderRecipient {

@@ -2,6 +2,7 @@ import ClusterModel
 import Execution
 import Foundation
 import Reporting
+import Rollout
 import TestSupport
 import Testing
 
@@ -38,12 +39,12 @@ struct SiteMaintenanceTests {
     }
 
     private static func stopped(
-        by cause: String?,
+        by cause: RunStopCause?,
         _ report: RemoteSiteReport,
         of entry: String? = "x1"
     ) -> RemoteSiteReport {
         var report = report
-        report.run = .init(run: "r1", state: "paused", reason: nil, nodesDone: 1, nodesTotal: 4)
+        report.run = .init(run: "r1", state: .paused, reason: nil, nodesDone: 1, nodesTotal: 4)
         report.run?.stoppedBy = cause
         report.run?.maintenance = entry
         return report
@@ -67,13 +68,13 @@ struct SiteMaintenanceTests {
         (report(), "good", "x1: last window: done; last success: \(lastWeek)"),
         (report([(.failed, 0), (.nothingNeeded, 0)]), "good", "last window: nothing needed"),
         (report([(.skipped, 0)]), "good", "last window: skipped"),
-        (report([(.failed, 0)]) { $0.lastSuccess = nil }, "needs you", "failed; last success: never; reason: w-7"),
+        (report([(.failed, 0)]) { $0.lastSuccess = [:] }, "needs you", "failed; last success: never; reason: w-7"),
         (report([(.partlyDone, 3)]), "needs you", "last window: partly done"),
-        (stopped(by: "window", report([(.partlyDone, 0)])), "waits", "r1 waits for its next window"),
-        (stopped(by: "window", report([(.partlyDone, 0), (.partlyDone, 0)])), "needs you", "reason: w-7"),
-        (stopped(by: "window", report(), of: nil), "needs you", "r1 waits for a person"),
-        (stopped(by: "service", report()), "waits", "r1 waits for the agent"),
-        (stopped(by: "person", report()), "needs you", "r1 waits for a person"),
+        (stopped(by: .window, report([(.partlyDone, 0)])), "waits", "r1 waits for its next window"),
+        (stopped(by: .window, report([(.partlyDone, 0), (.partlyDone, 0)])), "needs you", "reason: w-7"),
+        (stopped(by: .window, report(), of: nil), "needs you", "r1 waits for a person"),
+        (stopped(by: .service, report()), "waits", "r1 waits for the agent"),
+        (stopped(by: .person, report()), "needs you", "r1 waits for a person"),
         (stopped(by: nil, report(), of: nil), "needs you", "r1 waits for a person"),
         (open(isPaused: false), "needs you", "x1: its window is open, but w-7"),
         (open(isPaused: true), "waits", "x1: its window is open, but w-7"),
@@ -98,13 +99,13 @@ struct SiteMaintenanceTests {
         line: String
     ) throws {
         let entries = RemoteSiteStatus.all([try SignedDocument(report).read(RemoteSiteReport.self)], now: Self.now)
-        #expect(entries.map(\.state.word) == [state])
         let json = String(decoding: try JSONEncoder().encode(entries), as: UTF8.self)
-        let table = RemoteSitesTableRenderer(entries, now: Self.now).text(width: 200, color: false)
-        for text in [table, RemoteSitesHTMLRenderer(entries, now: Self.now).text, json] {
+        let table = SitesOverview(entries, now: Self.now).forTerminal.text(width: 200, color: false)
+        #expect(entries.map(\.stateWord) == [state])
+        for text in [table, SitesOverview(entries, now: Self.now).page(in: .en).html, json] {
             #expect(text.contains(line), "\(text)")
         }
-        let korean = RemoteSitesHTMLRenderer(entries, now: Self.now, language: .ko).text
+        let korean = SitesOverview(entries, now: Self.now).page(in: .ko).html
         #expect(UntranslatedWordFinder.english(in: korean, names: []).isEmpty)
     }
 

@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import Reporting
+import Rollout
 import TestSupport
 import Testing
 
@@ -31,9 +32,9 @@ struct SiteStatusTests {
         refused.failures = [.init(order: "8.order", reason: "has expired")]
         var waiting = report("waiting", 4)
         waiting.unsigned = [.init(order: "9.order", reason: "1 of 2 people have signed it")]
-        waiting.run = .init(run: "run-2", state: "running", reason: "waits for a person", nodesDone: 1, nodesTotal: 4)
+        waiting.run = .init(run: "run-2", state: .running, reason: "waits for a person", nodesDone: 1, nodesTotal: 4)
         var before = report("waiting", 3, ago: 300)
-        before.run = .init(run: "run-1", state: "finished", reason: nil, nodesDone: 4, nodesTotal: 4)
+        before.run = .init(run: "run-1", state: .finished, reason: nil, nodesDone: 4, nodesTotal: 4)
         var below = report("below", 1)
         below.availability = .init(
             at: now,
@@ -71,12 +72,12 @@ struct SiteStatusTests {
         #expect(status.serial == 4 && status.problems == ["its clock is ahead by at least 10 min: set it right"])
     }
 
-    @Test(arguments: [("aborted", 0), ("aborted", 2), ("running", 2)])
-    func `nodes that an aborted run left cordoned are a problem`(state: String, cordoned: Int) {
+    @Test(arguments: [(RunState.aborted, 0), (.aborted, 2), (.running, 2)])
+    func `nodes that an aborted run left cordoned are a problem`(state: RunState, cordoned: Int) {
         var report = Self.report("left", 1)
         report.run = .init(run: "run-1", state: state, reason: nil, nodesDone: 1, nodesTotal: 4)
         report.run?.nodesCordoned = cordoned
-        let isTrouble = state == "aborted" && cordoned > 0
+        let isTrouble = state == .aborted && cordoned > 0
         #expect(
             RemoteSiteStatus([report], now: Self.now)?.problems
                 == (isTrouble ? ["run-1 has left 2 nodes cordoned"] : [])
@@ -89,9 +90,9 @@ struct SiteStatusTests {
         report.notes = ["no snapshot"]
         let entry = try #require(RemoteSiteStatus([report, Self.report("ecs", 2)], now: Self.now))
         #expect(entry.notes == ["no snapshot"] && entry.problems.isEmpty && entry.waiting.isEmpty)
-        let text = RemoteSitesTableRenderer([entry], now: Self.now).text(width: 200, color: false)
+        let text = SitesOverview([entry], now: Self.now).forTerminal.text(width: 200, color: false)
         #expect(text.contains("ecs: no snapshot") && text.contains("good") && !text.contains("needs you"), "\(text)")
-        #expect(RemoteSitesHTMLRenderer([entry], now: Self.now).text.contains("no snapshot"))
+        #expect(SitesOverview([entry], now: Self.now).page(in: .en).html.contains("no snapshot"))
     }
 
     @Test func `a site lists its waiting orders and runs, and its last runs with the newest first`() throws {
@@ -103,15 +104,17 @@ struct SiteStatusTests {
 
     @Test func `sites that need a person come first, in the table and on the page, in English and Korean`() throws {
         let order = ["below", "refusing", "silent", "waiting"]
-        for text in [RemoteSitesTableRenderer(Self.entries, now: Self.now).text(width: 200, color: false)]
-            + ReportLanguage.allCases.map({ RemoteSitesHTMLRenderer(Self.entries, now: Self.now, language: $0).text })
+        for text in [SitesOverview(Self.entries, now: Self.now).forTerminal.text(width: 200, color: false)]
+            + ReportLanguage.allCases.map({
+                SitesOverview(Self.entries, now: Self.now).page(in: $0).html
+            })
         {
             let places = try order.map { try #require(text.firstRange(of: $0)).lowerBound }
             #expect(places == places.sorted(), "\(text)")
         }
-        let page = RemoteSitesHTMLRenderer(Self.entries, now: Self.now).text
-        #expect(page.contains("<span class=\"name\">Need you</span><span class=\"value\"><span class=\"bad\">3</span>"))
-        let korean = RemoteSitesHTMLRenderer(Self.entries, now: Self.now, language: .ko).text
+        let page = SitesOverview(Self.entries, now: Self.now).page(in: .en).html
+        #expect(page.contains(/Need you<\/span><span class="value"><span class="badge bad"><span[^>]*>3</))
+        let korean = SitesOverview(Self.entries, now: Self.now).page(in: .ko).html
         #expect(
             UntranslatedWordFinder.english(
                 in: korean,
@@ -127,26 +130,26 @@ struct SiteStatusTests {
         #expect(RemoteSiteStatus([report], now: Self.now)?.problems == [])
     }
 
-    @Test func `an objective without data needs a person, also at an agent of an earlier release`() {
+    @Test func `an objective without data needs a person`() {
         var report = Self.report("new", 1)
         report.availability = .init(
             at: Self.now,
             availability: nil,
             objectives: [.init(target: 0.99, availability: nil, isMet: nil)]
         )
-        #expect(RemoteSiteStatus([report], now: Self.now)?.state.word == "needs you")
+        #expect(RemoteSiteStatus([report], now: Self.now)?.stateWord == "needs you")
         report.facts = SiteFacts(month: "2026-12", objectives: [.init(target: 0.99)], isMeasuring: true)
-        #expect(RemoteSiteStatus([report], now: Self.now)?.state.word == "needs you")
+        #expect(RemoteSiteStatus([report], now: Self.now)?.stateWord == "needs you")
         report.facts?.objectives[0].hasData = true
-        #expect(RemoteSiteStatus([report], now: Self.now)?.state.word == "waits")
+        #expect(RemoteSiteStatus([report], now: Self.now)?.stateWord == "waits")
     }
 
     /// The facts that every output format must contain.
     private static let facts = ["1.2.3", "has expired", "1 of 2 people", "waits for a person", "finished", "silent"]
 
     @Test func `the table, the page and the JSON have the same facts`() throws {
-        let text = RemoteSitesTableRenderer(Self.entries, now: Self.now).text(width: 400, color: false)
-        let page = RemoteSitesHTMLRenderer(Self.entries, now: Self.now).text
+        let text = SitesOverview(Self.entries, now: Self.now).forTerminal.text(width: 400, color: false)
+        let page = SitesOverview(Self.entries, now: Self.now).page(in: .en).html
         let json = String(decoding: try JSONEncoder().encode(Self.entries), as: UTF8.self)
         for fact in Self.facts where fact != "finished" { #expect(text.contains(fact), "\(fact)\n\(text)") }
         for fact in Self.facts { #expect(page.contains(fact) && json.contains(fact), "\(fact)\n\(page)") }
@@ -157,7 +160,15 @@ struct SiteStatusTests {
     @Test func `the page is self-contained and escapes markup from reports`() throws {
         var odd = Self.report("<script>alert(1)</script>", 1)
         odd.failures = [.init(order: "\"><img src=x>", reason: "&")]
-        let page = RemoteSitesHTMLRenderer(RemoteSiteStatus.all([odd], now: Self.now), now: Self.now).text
+        let page = SitesOverview(RemoteSiteStatus.all([odd], now: Self.now), now: Self.now).page(in: .en).html
         #expect(!page.contains("<script") && !page.contains("<img") && !page.contains("://"))
+    }
+}
+
+extension RemoteSiteStatus {
+    /// The site's state, as the table of `evenkeel sites` shows it.
+    var stateWord: String? {
+        let table = SitesOverview([self], now: lastReportAt).forTerminal.text(width: 400, color: false)
+        return table.firstMatch(of: /\s\s(good|waits|needs you)\s\s/).map { String($0.1) }
     }
 }

@@ -18,7 +18,7 @@ struct CSVReportTests {
     @Test func `the table of objectives has the result with and without exclusions`() {
         #expect(
             lines(.objectives)[2].hasSuffix(
-                ",each,yes,99.95,met,99.995,missed,99.916,120,1338.15,99.596,,,met,99.995,120,"
+                ",each,yes,99.95,met,99.995,missed,99.916,120,1338.15,99.596,,,"
             )
         )
     }

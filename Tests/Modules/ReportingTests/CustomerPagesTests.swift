@@ -15,7 +15,7 @@ struct CustomerPagesTests {
         /// The text that a reader sees.
         func text(of report: AvailabilityReport, in language: ReportLanguage = .en) -> String {
             if self == .markdown {
-                return MarkdownReportRenderer.render(report, language: language).replacing("**", with: "")
+                return Document(report, language: language).markdown.replacing("**", with: "")
                     .replacing("\\", with: "")
             }
             let body = report.page(in: language).components(separatedBy: "<header>")[1].components(
@@ -87,7 +87,8 @@ struct CustomerPagesTests {
         let text = format.customerPart(of: MonthFixture.report)
         let parts = [
             "Availability report, October 2026", "The target was missed for data/postgres. No data for",
-            "The target was met for shop/*, payments/*.", "average of 3 workloads", "lowest of 2 workloads",
+            "After exclusions, the target was met for shop/*, payments/*.", "average of 3 workloads",
+            "lowest of 2 workloads",
             "Before exclusions, below the target in shop/*: shop/web", "Power cut in the customer's rack",
             "observed: Node down: worker-3", "Repeated crashes", "Cause not known", "Upgrade to v1.36.2",
         ]
@@ -168,8 +169,8 @@ struct CustomerPagesTests {
 
     @Test func `a file without the appendix has no run ID or user name, not even as data`() {
         let files = [
-            HTMLReportPage.render(MonthFixture.report, language: .en, hasAppendix: false),
-            MarkdownReportRenderer.render(MonthFixture.report, language: .en, hasAppendix: false),
+            Document(MonthFixture.report, language: .en, hasAppendix: false).html,
+            Document(MonthFixture.report, language: .en, hasAppendix: false).markdown,
         ]
         for file in files {
             #expect(file.contains("OPS-1042"))
@@ -202,7 +203,7 @@ struct CustomerPagesTests {
             objectives: MonthFixture.objectives
         )
         for language in ReportLanguage.allCases {
-            let text = MarkdownReportRenderer.render(report, language: language)
+            let text = Document(report, language: language).markdown
             #expect(text.contains(##"| a \| b \# \<OPS-12\> \*c\* \[d\](e) \$1 ("##))
         }
     }
@@ -220,15 +221,15 @@ struct CustomerPagesTests {
     }
 
     @Test func `the manual shows the screen of this month`() throws {
-        let screen = TextReportRenderer.render(MonthFixture.report, width: 80, height: 24, color: false)
+        let screen = Document(MonthFixture.report, forTerminalOf: 80).text(width: 80, height: 24, color: false)
         #expect(try String(contentsOf: Project.file("docs/reports.md"), encoding: .utf8).contains(screen), "\(screen)")
     }
 
     @Test func `a terminal of 80 by 24 shows the verdict, the objectives and every incident of the month`() {
-        let text = TextReportRenderer.render(MonthFixture.report, width: 80, height: 24, color: false)
+        let text = Document(MonthFixture.report, forTerminalOf: 80).text(width: 80, height: 24, color: false)
         let lines = text.split(separator: "\n", omittingEmptySubsequences: false)
         #expect(lines.count <= 24 && lines.allSatisfy { $0.count <= 80 }, "\(text)")
-        #expect(text.contains("seoul-prod, 2026-10: target MISSED for data/postgres; no data for 3 h\n"))
+        #expect(text.contains("seoul-prod, 2026-10: The target was MISSED for data/postgres. No data for 3 h.\n"))
         #expect(text.contains("5 incidents (1 planned), 56 min 35 s down"))
         for incident in MonthFixture.report.incidents { #expect(text.contains("\n" + incident.id), "\(text)") }
     }

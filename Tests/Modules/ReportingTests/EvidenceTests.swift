@@ -1,6 +1,7 @@
 import Availability
 import ClusterModel
 import Foundation
+import Planning
 import Rollout
 import TestSupport
 import Testing
@@ -41,6 +42,9 @@ struct EvidenceTests {
         minutes: Range<Double> = 0..<60
     ) -> AvailabilityReport {
         var journal = TestJournal(waves: waves.map { [$0] })
+        for index in waves.indices where Set(waves).count < waves.count {
+            journal.plan.waves[index].version = Version(major: 1, minor: 35 + index, patch: 0)
+        }
         for (minute, event) in events.enumerated() { journal.add([Double(60 * minute): event]) }
         let history = AvailabilityHistory(cluster: "seoul-prod", runs: [journal.entry], now: TestJournal.at(3600))
         let time = TimeRange(from: TestJournal.at(60 * minutes.lowerBound), to: TestJournal.at(60 * minutes.upperBound))
@@ -118,7 +122,7 @@ struct EvidenceTests {
         #expect(report.evidence?.first?.result == .failed)
         #expect(report.evidence?.first?.incidents?.map(\.description) == ["changes were undone"])
         report.evidence = nil
-        let page = MarkdownReportRenderer.render(report, language: .en, hasAppendix: false)
+        let page = Document(report, language: .en, hasAppendix: false).markdown
         #expect(page.contains("failed on a") && page.contains("changes undone on a"))
     }
 
@@ -141,7 +145,7 @@ struct EvidenceTests {
     @Test(
         arguments: [
             (maintenance(of: "a"), ["a", "a"], NodeEvidence.Result.unfinished),
-            (maintenance(of: "a") + maintenance(of: "a"), ["a", "a"], .done),
+            (maintenance(of: "a") + [.waveEnd] + maintenance(of: "a"), ["a", "a"], .done),
             ([.cordoned(node: "a"), .aborting(by: "kim"), .uncordoned(node: "a"), .aborted], ["a"], .unfinished),
             (
                 maintenance(of: "a") + [.nodeFailed(node: "a", phase: .verifying, reason: "x"), .cordoned(node: "a")],
@@ -161,9 +165,9 @@ struct EvidenceTests {
     @Test func `the pages and the CSV are as recorded`() throws {
         let report = Self.night()
         for language in ReportLanguage.allCases {
-            try GoldenFile.expect(HTMLReportPage.render(report, language: language), is: "evidence.\(language).html")
+            try GoldenFile.expect(Document(report, language: language).html, is: "evidence.\(language).html")
         }
         try GoldenFile.expect(CSVReportTable.evidence.render(report), is: "evidence.csv")
-        try GoldenFile.expect(TextReportRenderer.render(report, width: 80, color: false), is: "evidence.txt")
+        try GoldenFile.expect(Document(report, forTerminalOf: 80).text(width: 80, color: false), is: "evidence.txt")
     }
 }

@@ -40,7 +40,7 @@ struct HTMLReportPageTests {
         var report = PeriodFixture.whole
         report.cluster = "</script><img src=x onerror=alert(1)>\"'&"
         report.workloads[0].workload = "<b>x</b>"
-        let page = HTMLReportPage.render(report, language: .en)
+        let page = Document(report, language: .en).html
         #expect(!page.contains("<img") && !page.contains("<b>x"))
         #expect(page.contains("&lt;b&gt;x&lt;/b&gt;"))
         #expect(page.matches(of: /<\/script>/).count == 1)
@@ -77,7 +77,7 @@ struct HTMLReportPageTests {
 
 /// Tests the page of a large run, where some tables have too many rows and are cut.
 struct LargeReportPageTests {
-    private static let page = HTMLReportPage.render(LargeRunFixture.report, language: .en)
+    private static let page = Document(LargeRunFixture.report, language: .en).html
 
     @Test func `every node is drawn, in charts that each fit on one sheet`() {
         for service in LargeRunFixture.report.runs[0].maintenances {
@@ -89,7 +89,7 @@ struct LargeReportPageTests {
     }
 
     @Test func `every disrupted workload is drawn`() {
-        let disrupted = LargeRunFixture.report.workloads.filter(\.figures.wasAffected)
+        let disrupted = LargeRunFixture.report.workloads.filter { $0.figures.wasAffected && !$0.kind.isEmpty }
         #expect(disrupted.count == 120)
         for workload in disrupted {
             #expect(Self.page.contains(">\(workload.workload)</text>"), "\(workload.workload)")
@@ -100,7 +100,7 @@ struct LargeReportPageTests {
         var report = LargeRunFixture.report
         let last = report.nodes.count - 1
         report.nodes[last].secondsOutOfService = 9999
-        #expect(HTMLReportPage.render(report, language: .en).contains("nodes.\(last).secondsOutOfService"))
+        #expect(Document(report, language: .en).html.contains("nodes.\(last).secondsOutOfService"))
         #expect(!Self.page.contains("nodes.\(last).secondsOutOfService"))
     }
 

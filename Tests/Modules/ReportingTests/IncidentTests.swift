@@ -72,7 +72,7 @@ struct IncidentTests {
         }
         let probe = ProbeMeasurements(id, sources: [[.up(0, 60), down(60, 130), .up(130, 500), down(500, 507)]])
         let report = Self.report([.web: [(100, 128)]], probes: [probe])
-        #expect(report.incidents.map(\.seconds) == [70, 7] && report.totals.secondsDown == 28)
+        #expect(report.incidents.map(\.seconds) == [70, 7] && report.totals.secondsDown == 77)
         #expect(report.incidents.first?.outages.map(\.source) == [.probe, .readiness])
     }
 

@@ -22,7 +22,10 @@ struct KoreanMessageTests {
     /// Names, search words, and parts of English notices.
     private static let otherTexts: Set = [
         "gone with its machine", "undo of …", "health of the data", "a signal", "step …", "exit 1", "missed …",
-        "kubectl -n …",
+        "kubectl -n …", "the nodes that are left get the new one",
+        "… has changed since this run brought it to other nodes: …",
+        "nodes get the new one unless their upload is done, as on …: copy it there yourself, then resume, "
+            + "or end this run with `…` and plan again",
         "e: ", "could not", "no such", "not found", "no space", "timed out", ", as before", " but …", " with kubelet …",
         "… has", "… and … more have", ", for … at most", "…: waits until … ended…", "…: the window has ended, …: …",
         "the machine at … is not ……, by its boot id: correct the address of … in the settings or in ~/.ssh/config",
@@ -120,11 +123,11 @@ struct KoreanMessageTests {
     }
 
     @Test(arguments: [
-        ("is at v1.36.2 already", "이미 v1.36.2 버전입니다"),
+        ("nothing could be started: it was paused", "아무것도 시작하지 못했습니다: 일시 중지되었습니다"),
         ("w-1: step “patch”: ran out of time after 10 min", "w-1: 단계 “patch”: 10분 안에 끝나지 않았습니다"),
         ("the disk is full", "the disk is full"),
     ])
-    func `the English of an older record is still translated, and unknown text stays`(english: String, korean: String) {
+    func `text without an ID is translated by its wording, and unknown text stays`(english: String, korean: String) {
         #expect(ReportLanguage.ko.text(LocalizableMessage(english)) == korean)
     }
 }

@@ -1,3 +1,4 @@
+import ClusterModel
 import FoundationEssentials
 import Reporting
 import Rollout
@@ -25,9 +26,21 @@ struct MachineChangeTests {
     @Test(arguments: ["6.1.47", "6.1.50", "libc6", "2.36.8", "2.36.9"])
     func `every form of the report has both versions`(text: String) {
         let report = RunReportBuilder(Self.journal.entry, now: TestJournal.at(10)).availabilityReport(in: .gmt)
-        #expect(HTMLReportPage.render(report, language: .ko).contains(text))
-        #expect(MarkdownReportRenderer.render(report, language: .en).contains(text))
+        #expect(Document(report, language: .ko).html.contains(text))
+        #expect(Document(report, language: .en).markdown.contains(text))
         #expect(CSVReportRenderer.render(report).contains(text))
         #expect(CSVReportTable.changes.render(report).contains(text))
+    }
+
+    @Test func `a node whose update a person has taken back is not done`() {
+        let kernel = MachineChange(.kernel, before: "6.1.47", after: "6.1.47")
+        let library = MachineChange(.package, name: "libc6", before: "2.36.8", after: "2.36.9")
+        var journal = TestJournal([0.2: .admission, 1: .cordon, 2: .drain, 3: .step("patch")])
+        journal.add([4: .machineCompared(node: "w-1", changes: [kernel, library], hasPassed: false)])
+        journal.add([5: .nodeFailed(node: "w-1", phase: .verifying, reason: "broken"), 6: .halt, 100: .resumed])
+        journal.add([101: .machineCompared(node: "w-1", changes: [kernel], hasPassed: true)])
+        journal.add([102: .verification, 103: .uncordon, 104: .waveEnd, 105: .finished])
+        #expect(journal.entry.timeline.progress == (0, 1) && journal.report().leftOut.map(\.node) == ["w-1"])
+        #expect(journal.text().hasPrefix("Maintenance finished: 0 of 1 nodes done"))
     }
 }

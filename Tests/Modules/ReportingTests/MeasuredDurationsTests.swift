@@ -26,16 +26,11 @@ struct MeasuredDurationsTests {
     }
 
     @Test func `the wait for the first node is not measured as a drain`() {
-        func eviction(from node: String) -> RunEvent {
-            .evictionAdmitted(node: node, pod: PodID(namespace: "shop", name: node), uid: node)
-        }
-        let events: [(Int64, RunEvent)] = [
-            (0, .cordoned(node: "a")), (0, .cordoned(node: "b")), (1, eviction(from: "a")), (10, .drained(node: "a")),
-            (300, .uncordoned(node: "a")), (301, eviction(from: "b")), (320, .drained(node: "b")),
-        ]
-        let journal = events.map { TimestampedRunEvent(at: Instant(milliseconds: $0.0 * 1000), event: $0.1) }
-        let nodes = [node("a", drain: 10, service: 290), node("b", drain: 320, service: 290)]
-        #expect(nodes.withOwnDrainTimes(by: journal).map(\.drain) == [10, 20])
+        var journal = TestJournal(waves: [["a", "b"]], [0: .cordoned(node: "a")])
+        journal.add([0: .cordoned(node: "b"), 1: .eviction(of: "a", from: "a"), 10: .drained(node: "a")])
+        journal.add([300: .uncordoned(node: "a"), 301: .eviction(of: "b", from: "b"), 320: .drained(node: "b")])
+        let run = RunReportBuilder(journal.entry, now: TestJournal.at(400))
+        #expect(run.jsonReport.nodes.map(\.drain) == [10, 320] && run.nodesWithOwnDrainTimes.map(\.drain) == [10, 20])
     }
 
     @Test func `fewer than five measurements keep the defaults, and five give a range`() {

@@ -78,7 +78,10 @@ struct MonthByHandTests {
     @Test func `an objective for each workload is missed by one, and met without the exclusion`() {
         let payments = report.objectives[1]
         // Together, the two workloads would have had 2,678.4 seconds.
-        #expect(payments.isMet == false && payments.measured.belowTarget == ["payments/settlement-gateway"])
+        #expect(
+            payments.isMet == true && payments.measured.met == false
+                && payments.measured.belowTarget == ["payments/settlement-gateway"]
+        )
         #expect(isClose(payments.measured.secondsAllowed, 1339.2, within: 0.002))
         #expect(payments.measured.secondsSpent == 2220)
         #expect(isClose(payments.measured.availability, 1 - 2220 / observed))

@@ -11,7 +11,7 @@ struct NodeReportTests {
         let report = journal.report()
         let node = try #require(report.node())
         #expect(node.state == .recovered && node.times == [42, 10, 30, 2])
-        #expect(node.steps.map(\.name) == ["kernel"] && node.steps.map(\.outcome) == [.done])
+        #expect(node.steps?.map(\.name) == ["kernel"] && node.steps?.map(\.outcome) == [.done])
         #expect(report.totals.returned == 1 && report.totals.waves == 1 && report.totals.duration == 61)
         #expect(report.nodeMeanTimeOut == 42)
     }
@@ -21,15 +21,15 @@ struct NodeReportTests {
         journal.add([31: .step("patch"), 36: .rebooting(node: "w-1", step: 1, bootID: "b"), 96: .step("boot", 1)])
         journal.add([103: .verification, 105: .uncordon, 125: .waveEnd, 125: .finished])
         let node = try #require(journal.report().node())
-        #expect(node.times == [104, 10, 92, 2] && node.steps.map(\.seconds) == [20, 65])
+        #expect(node.times == [104, 10, 92, 2] && node.steps?.map(\.seconds) == [20, 65])
         #expect(node.reboot == 60 && node.verify == 7 && node.recovery == 20 && node.evictions == 1)
-        let parts = AvailabilityReport([journal]).runs.first?.maintenances.first?.spans.map(\.part)
+        let parts = AvailabilityReport([journal]).runs.first?.maintenances.first?.spans?.map(\.part)
         #expect(parts == [.drain, .service, .reboot, .verify, .return, .recovery])
     }
 
     @Test(arguments: [
         (0, NodePhase.pending, [0.0, 0, 0, 0]), (1, .admitted, [0, 0, 0, 0]), (2, .draining, [98, 98, 0, 0]),
-        (3, .inMaintenance, [98, 10, 88, 0]), (4, .inMaintenance, [98, 10, 88, 0]), (5, .returning, [98, 10, 30, 58]),
+        (3, .inMaintenance, [98, 10, 88, 0]), (4, .verifying, [98, 10, 88, 0]), (5, .returning, [98, 10, 30, 58]),
         (6, .returned, [42, 10, 30, 2]),
     ]) func `an unfinished phase counts up to now while the run is running`(
         count: Int,
@@ -162,7 +162,7 @@ struct NodeReportTests {
             report: PlaybookStepResult(name: "boot", outcome: .alreadyDone)
         )
         let journal = TestJournal([1: failed, 2: .step("kernel"), 3: idle])
-        let steps = try #require(journal.report().node()).steps
+        let steps = try #require(journal.report().node()?.steps)
         #expect(steps.map(\.name) == ["kernel", "boot"] && steps.map(\.outcome) == [.done, .alreadyDone])
         #expect(steps.map(\.attempts) == [4, 1])
     }

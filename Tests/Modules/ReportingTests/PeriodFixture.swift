@@ -69,9 +69,9 @@ extension AvailabilityReport {
         .report(on: ReportPeriod(period, name: "that day", zone: .gmt), about: focus, objectives: objectives)
     }
 
-    var table: String { TextReportRenderer.render(self, width: 120, color: false) }
+    var table: String { Document(self, forTerminalOf: 120).text(width: 120, color: false) }
 
-    func page(in language: ReportLanguage = .en) -> String { HTMLReportPage.render(self, language: language) }
+    func page(in language: ReportLanguage = .en) -> String { Document(self, language: language).html }
 
     func workload(_ id: WorkloadID) -> Workload? {
         workloads.first { $0.kind == id.kind && $0.workload == "\(id.namespace)/\(id.name)" }

@@ -66,7 +66,7 @@ struct PeriodReportTests {
 
     @Test func `a workload that was deleted and made again is not down between`() throws {
         let watch = RecordedClusterHealth([.web: .steps((-40_000, 2, 2), (0, 0, 0), (100, 0, 2), (130, 2, 2))])
-        let web = try #require(AvailabilityReport(watch: watch).workload(.web)).figures
+        let web = try #require(AvailabilityReport(watch: watch, probes: []).workload(.web)).figures
         #expect(web.secondsDown == 30 && web.secondsObserved == 83_200)
     }
 
@@ -74,7 +74,7 @@ struct PeriodReportTests {
         var watch = RecordedClusterHealth([.database: .steps((-50_000, 1, 1))])
         watch.workloads[.web] = .steps((-43_200, 0, 2), (-42_200, 2, 2), (-41_200, 0, 0))
         (watch.nodes["w-1"], watch.zones) = (.steps((-43_200, 0, 1), (-42_200, 1, 1), (-41_200, 0, 0)), ["w-1": "a"])
-        let report = AvailabilityReport(watch: watch, objectives: [PeriodFixture.objective])
+        let report = AvailabilityReport(watch: watch, probes: [], objectives: [PeriodFixture.objective])
         let web = try #require(report.workload(.web)?.figures)
         #expect(web.secondsObserved == 2000 && web.availability == 0.5 && web.coverage == 1 && web.mttr == 1000)
         #expect(abs((report.totals.availability ?? 0) - 87_400.0 / 88_400) < 1e-12)
@@ -87,7 +87,7 @@ struct PeriodReportTests {
             .web: .steps((-50_000, 2, 2), (-45_000, 0, 0)), .database: .steps((-50_000, 0, 1)),
         ])
         watch.nodes["old"] = .steps((-50_000, 1, 1), (-45_000, 0, 0))
-        let report = AvailabilityReport(watch: watch)
+        let report = AvailabilityReport(watch: watch, probes: [])
         #expect(report.workloads.map(\.workload) == ["shop/db"] && report.totals.availability == 0)
         #expect(report.nodes.isEmpty)
     }
@@ -168,7 +168,10 @@ struct PeriodReportTests {
     }
 
     @Test func `a workload whose probe has failed has not stayed healthy, although its pods were Ready`() {
-        let report = AvailabilityReport(watch: RecordedClusterHealth([.web: .steps((-50_000, 3, 3))]))
+        let report = AvailabilityReport(
+            watch: RecordedClusterHealth([.web: .steps((-50_000, 3, 3))]),
+            probes: [PeriodFixture.probes[0]]
+        )
         #expect(!report.table.contains("stayed healthy"))
         #expect(report.table.contains("shop/web"))
     }
@@ -220,7 +223,7 @@ struct ObjectiveReportTests {
             watch.workloads[.deployment("preview-\(Int(start))")] = .steps((start, 1, 1), (start + 3600, 0, 0))
         }
         let objective = try #require(
-            AvailabilityReport(watch: watch, objectives: [PeriodFixture.objective]).objectives.first
+            AvailabilityReport(watch: watch, probes: [], objectives: [PeriodFixture.objective]).objectives.first
         )
         let time: Double = 86_400 + 20 * 3600
         #expect(objective.workloads.count == 21 && objective.isMet == false)

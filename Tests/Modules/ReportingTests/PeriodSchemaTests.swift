@@ -1,6 +1,7 @@
 import Availability
 import Foundation
 import Reporting
+import Rollout
 import TestSupport
 import Testing
 

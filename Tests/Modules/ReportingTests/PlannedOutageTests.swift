@@ -37,7 +37,7 @@ struct PlannedOutageTests {
                 }
             }
             journal.events.sort { $0.at < $1.at }
-            let report = AvailabilityReport([journal])
+            let report = AvailabilityReport([journal], probes: [])
             for (id, expected) in downtime {
                 let found = try #require(report.workload(id)).figures.plannedAndUnplannedSeconds
                 #expect(zip(found, expected).allSatisfy { abs($0 - $1) < 0.01 }, "seed \(seed), \(id): \(found)")
@@ -130,7 +130,8 @@ struct PlannedOutageTests {
         }
         return AvailabilityReport(
             [TestJournal([0: .cordon, 1: .eviction(of: pod), 3: .end(of: pod), 20: .finished])],
-            watch: watch
+            watch: watch,
+            probes: []
         )
     }
 

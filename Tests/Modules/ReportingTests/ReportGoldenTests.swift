@@ -15,15 +15,17 @@ struct ReportGoldenTests {
     }
 
     @Test func `a run with disruptions matches its golden files in every format`() throws {
-        try GoldenFile.expect(Self.disruptiveRun.text(), is: "felt.txt")
-        try GoldenFile.expect(Self.disruptiveRun.text(color: true), is: "felt-color.txt")
-        try GoldenFile.expect(Self.disruptiveRun.text(width: 64), is: "felt-narrow.txt")
-        try GoldenFile.expect(json(Self.disruptiveRun.report()), is: "felt.json")
+        try GoldenFile.expect(Self.disruptiveRun.text(), is: "disrupted.txt")
+        try GoldenFile.expect(Self.disruptiveRun.text(color: true), is: "disrupted-color.txt")
+        try GoldenFile.expect(Self.disruptiveRun.text(width: 64), is: "disrupted-narrow.txt")
+        try GoldenFile.expect(json(Self.disruptiveRun.report()), is: "disrupted.json")
     }
 
     @Test(arguments: [16, 20, 24]) func `a halted run keeps its failed node on a small screen`(height: Int) {
         let report = RunReportBuilder(Self.disruptiveRun.entry, now: TestJournal.at(1000)).availabilityReport(in: .gmt)
-        let lines = TextReportRenderer.render(report, width: 80, height: height, color: false).split(separator: "\n")
+        let lines = Document(report, forTerminalOf: 80).text(width: 80, height: height, color: false).split(
+            separator: "\n"
+        )
         #expect(lines.contains { $0.hasPrefix("worker-2 ") && $0.contains("FAILED") })
     }
 
@@ -39,9 +41,12 @@ struct ReportGoldenTests {
 
     @Test func `a month matches its golden files`() throws {
         let report = MonthFixture.report
-        try GoldenFile.expect(TextReportRenderer.render(report, width: 80, height: 24, color: false), is: "month.txt")
-        try GoldenFile.expect(MarkdownReportRenderer.render(report, language: .en), is: "month.md")
-        try GoldenFile.expect(HTMLReportPage.render(report, language: .en, hasAppendix: false), is: "month.en.html")
+        try GoldenFile.expect(
+            Document(report, forTerminalOf: 80).text(width: 80, height: 24, color: false),
+            is: "month.txt"
+        )
+        try GoldenFile.expect(Document(report, language: .en).markdown, is: "month.md")
+        try GoldenFile.expect(Document(report, language: .en, hasAppendix: false).html, is: "month.en.html")
         try GoldenFile.expect(report.page(in: .ko), is: "month.ko.html")
     }
 

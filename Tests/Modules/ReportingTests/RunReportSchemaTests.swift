@@ -12,7 +12,7 @@ struct RunReportSchemaTests {
     init() throws { schema = try TestJSON(file: Project.file("docs/report.schema.json")) }
 
     @Test func `the schema names exactly the keys of a report`() throws {
-        let report = try TestJSON(file: GoldenFile.folder().appending(path: "felt.json"))
+        let report = try TestJSON(file: GoldenFile.folder().appending(path: "disrupted.json"))
         var members = Dictionary(uniqueKeysWithValues: report.keys.map { ($0, report[$0]) })
         var run = Dictionary(uniqueKeysWithValues: report["run"].keys.map { ($0, report["run"][$0]) })
         run["approvals"] = try TestJSON(of: [
@@ -47,7 +47,7 @@ struct RunReportSchemaTests {
 
     @Test func `the schema lists the states a run can have`() {
         let states = schema["properties"]["run"]["properties"]["state"]["enum"].strings
-        #expect(states.sorted() == SingleRunReport.Run.State.allCases.map(\.rawValue).sorted())
+        #expect(states.sorted() == RunState.allCases.map(\.rawValue).sorted())
     }
 
     @Test func `a report survives a JSON round trip`() throws {

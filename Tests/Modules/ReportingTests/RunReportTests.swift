@@ -7,15 +7,15 @@ import Testing
 
 struct RunReportTests {
     /// The events come one per second. A run that has ended did so with its last event.
-    static let endings: [(String, [RunEvent], SingleRunReport.Run.State)] = [
+    static let endings: [(String, [RunEvent], RunState)] = [
         ("nothing yet", [], .running),
         ("finished", [.finished], .finished),
-        ("asked to stop", [.interrupted], .running),
-        ("stopped as asked", [.interrupted, .haltAsAsked], .interrupted),
-        ("asked twice", [.interrupted, .interrupted, .haltAsAsked], .interrupted),
+        ("asked to stop", [.interrupted], .stopping),
+        ("stopped as asked", [.interrupted, .haltAsAsked], .paused),
+        ("asked twice", [.interrupted, .interrupted, .haltAsAsked], .paused),
         ("stopped by itself", [.failure, .halt], .halted),
         ("asked to stop when it was stopping already", [.failure, .interrupted, .halt], .halted),
-        ("a node failed while it was stopping as asked", [.interrupted, .failure, .haltAsAsked], .interrupted),
+        ("a drain failed while it was stopping as asked", [.interrupted, .failure, .haltAsAsked], .paused),
         ("resumed", [.failure, .halt, .resumed], .running),
         ("resumed, then finished", [.interrupted, .haltAsAsked, .resumed, .finished], .finished),
         ("resumed, then stopped by itself", [.interrupted, .haltAsAsked, .resumed, .halt], .halted),
@@ -25,15 +25,15 @@ struct RunReportTests {
     func `a run's state follows from its events since the last resume`(
         name: String,
         events: [RunEvent],
-        state: SingleRunReport.Run.State
+        state: RunState
     ) {
         var journal = TestJournal()
         for (second, event) in events.enumerated() { journal.add([Double(second + 1): event]) }
         let report = journal.report(now: 100)
-        let reasons: [SingleRunReport.Run.State: String] = [.interrupted: "interrupted", .halted: "late"]
+        let reasons: [RunState: String] = [.stopping: "interrupted", .paused: "interrupted", .halted: "late"]
         #expect(report.run.state == state && report.run.reason?.description == reasons[state])
-        #expect(report.totals.duration == (state == .running ? 100 : Double(events.count)))
-        #expect(report.run.endedAt == (state == .running ? nil : "2025-11-24T16:00:0\(events.count).000Z"))
+        #expect(report.totals.duration == (state.isActive ? 100 : Double(events.count)))
+        #expect(report.run.endedAt == (state.isActive ? nil : "2025-11-24T16:00:0\(events.count).000Z"))
     }
 
     @Test func `evictions are counted per pod, and refusals per response`() {
@@ -84,21 +84,22 @@ struct RunReportTests {
 
     @Test func `a skipped node that a resumed run has maintained is no longer listed as skipped`() {
         var journal = skipping()
-        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).map(\.node) == ["w-2"])
+        #expect(journal.entry.timeline.skippedNodes.map(\.node) == ["w-2"])
+        journal.events[journal.events.count - 1].event = .halt
         journal.add([60: .resumed])
         journal.addMaintenance("w-2", from: 61)
-        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).isEmpty)
+        #expect(journal.entry.timeline.skippedNodes.isEmpty)
     }
 
     @Test(arguments: [NodeSkipReason.gone, NodeSkipReason.alreadyAt(version: Version(major: 1, minor: 36, patch: 2))])
     func `a node that is gone, or already at the target version, is not listed as skipped`(reason: NodeSkipReason) {
         let journal = skipping(because: reason)
-        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).isEmpty)
+        #expect(journal.entry.timeline.skippedNodes.isEmpty)
     }
 
     @Test func `a node whose cordon a webhook refused is listed as skipped, whatever the message`() {
         let journal = skipping(because: .cordonDenied("a drain is running already"))
-        #expect(SkippedNodeEntry.all(of: journal.plan, journal.events).map(\.node) == ["w-2"])
+        #expect(journal.entry.timeline.skippedNodes.map(\.node) == ["w-2"])
     }
 
     @Test(arguments: [

@@ -21,9 +21,9 @@ struct StepNoticeTests {
         let lines = "notice from w-1, w-2: patch: a <b> waits\nnotice from w-1: snapshot: saved\n"
         #expect(Self.journal.text().contains(lines))
         let period = RunReportBuilder(Self.journal.entry, now: TestJournal.at(10)).availabilityReport(in: .gmt)
-        let page = HTMLReportPage.render(period, language: .en)
+        let page = Document(period, language: .en).html
         #expect(page.contains(">a &lt;b&gt; waits</span>"))
-        let markdown = MarkdownReportRenderer.render(period, language: .en)
+        let markdown = Document(period, language: .en).markdown
         #expect(markdown.contains(#"| a \<b\> waits | w-1, w-2 |"#))
     }
 

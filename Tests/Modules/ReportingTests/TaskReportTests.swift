@@ -69,8 +69,8 @@ struct TaskReportTests {
         #expect(text.contains("finished: 1 of 1 nodes and 1 of 1 machines done"))
         #expect(text.split(separator: "\n").contains { $0.hasPrefix("etcd-1 (v1.36.2)") && $0.contains("install") })
         #expect(CSVReportRenderer.render(period).contains(",task,etcd-1 (v1.36.2),etcd,"))
-        #expect(HTMLReportPage.render(period, language: .en).contains("runs.0.tasks.1.seconds"))
-        let korean = HTMLReportPage.render(period, language: .ko)
+        #expect(Document(period, language: .en).html.contains("runs.0.tasks.1.seconds"))
+        let korean = Document(period, language: .ko).html
         #expect(korean.contains("머신 1대 중 1대 완료") && korean.contains("한 번만 실행하는 단계"))
     }
 

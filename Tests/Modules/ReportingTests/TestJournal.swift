@@ -69,22 +69,12 @@ struct TestJournal {
     }
 
     func report(now: Double = 1000, watch: RecordedClusterHealth = RecordedClusterHealth()) -> SingleRunReport {
-        let now = Self.at(now)
-        return SingleRunReport(
-            run: run,
-            plan: plan,
-            events: events,
-            samples: samples,
-            watch: watch,
-            now: now,
-            isActive: isRunning
-        )
+        RunReportBuilder(entry, watch: watch, now: Self.at(now)).jsonReport
     }
 
     /// The report as `evenkeel report` prints it.
     func text(now: Double = 1000, width: Int = 100, color: Bool = false) -> String {
-        TextReportRenderer.render(
-            RunReportBuilder(entry, now: Self.at(now)).availabilityReport(in: .gmt),
+        Document(RunReportBuilder(entry, now: Self.at(now)).availabilityReport(in: .gmt), forTerminalOf: width).text(
             width: width,
             color: color
         )
@@ -101,7 +91,7 @@ extension RunEvent {
     static let waveEnd = RunEvent.waveFinished(wave: 1)
     static let failure = RunEvent.nodeFailed(node: "w-1", phase: .draining, reason: "late")
     static let halt = RunEvent.halted(reason: "late")
-    static let haltAsAsked = RunEvent.halted(reason: "interrupted")
+    static let haltAsAsked = RunEvent.halted(reason: "interrupted", code: .interrupted)
 
     static func step(_ name: String, _ index: Int = 0, on node: String = "w-1") -> RunEvent {
         .stepFinished(node: node, step: index, report: PlaybookStepResult(name: name, outcome: .done))

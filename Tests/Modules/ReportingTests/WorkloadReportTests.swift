@@ -112,7 +112,8 @@ struct WorkloadReportTests {
         #expect(story.report().workload(.database)?.secondsUnobserved == 0, "it is new")
         #expect(story.text().contains("2 workloads stayed healthy; no data for up to 52 s\n"))
         #expect(
-            AvailabilityReport([story], on: .seconds(0, 60), now: 100).workload(.web)?.figures.secondsUnobserved == 52
+            AvailabilityReport([story], probes: [], on: .seconds(0, 60), now: 100).workload(.web)?.figures
+                .secondsUnobserved == 52
         )
     }
 

@@ -15,7 +15,11 @@ struct ReasonCodeTests {
     func `a node whose cordon a webhook refused is tried again, whatever the webhook says`(message: String) {
         let reason = NodeSkipReason.cordonDenied(message)
         #expect(isTriedAgain(after: .skipped(node: "a", because: reason)))
-        #expect(isTriedAgain(after: .skipped(node: "a", reason: reason.text, code: nil)))
+        #expect(
+            isTriedAgain(
+                after: .skipped(node: "a", reason: reason.text, code: StoredRunEvent.code(ofSkip: reason.text))
+            )
+        )
         #expect(isTriedAgain(after: .skipped(node: "a", reason: "\(message)", code: .other)))
     }
 
@@ -30,7 +34,7 @@ struct ReasonCodeTests {
     {
         let json = #"{"skipped":{"node":"a","reason":"\#(reason)"}}"#
         var machine = StateMachineHarness([["a"], ["b"]])
-        machine.replay([try JSONDecoder().decode(RunEvent.self, from: Data(json.utf8))])
+        machine.replay([try JSONDecoder().decode(StoredRunEvent.self, from: Data(json.utf8)).event])
         #expect(machine.stateMachine.nodes["a"]?.skipCode == code)
     }
 
@@ -43,10 +47,11 @@ struct ReasonCodeTests {
         reason: String,
         code: HaltReasonCode?,
         isPlanned: Bool
-    ) {
+    ) throws {
+        let json = try JSONEncoder().encode(["halted": ["reason": reason, "code": code?.rawValue]])
         var machine = StateMachineHarness([["a"], ["b"]])
-        machine.replay([.halted(reason: "\(reason)", code: code)])
-        #expect(machine.stateMachine.recorded.isDoneForNow == isPlanned)
+        machine.replay([try JSONDecoder().decode(StoredRunEvent.self, from: json).event])
+        #expect((machine.stateMachine.recorded.haltCode == .lastWave) == isPlanned)
     }
 
     @Test func `a failure whose text is that of an interruption is no request to stop`() {
@@ -56,7 +61,7 @@ struct ReasonCodeTests {
         var paused = StateMachineHarness([["a"], ["b"]])
         paused.replay([.interrupted, .drifted(reason: "a is gone")])
         #expect(paused.stateMachine.recorded.stopsOnRequest)
-        paused.replay([.halted(reason: "interrupted", code: nil)])
+        paused.replay([.halted(reason: "interrupted", code: .interrupted)])
         #expect(paused.stateMachine.recorded.haltCode == .interrupted)
         paused.replay([.resumed])
         #expect(!paused.stateMachine.recorded.stopsOnRequest)

@@ -42,7 +42,10 @@ struct UnattendedRunTests {
         let reason = "the maintenance window has closed: what is left of wave 1 waits until \(Self.nextWindow)"
         #expect(machine.record(.patched()) == waits(reason))
         machine.record(.halted(reason: "\(reason)", code: .awaitsWindow))
-        #expect(machine.stateMachine.recorded.awaitsWindow && machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(
+            machine.stateMachine.recorded.haltCode == .awaitsWindow
+                && machine.stateMachine.recorded.cordonedNodes == ["a"]
+        )
     }
 
     @Test(arguments: [600, 7200])

@@ -31,7 +31,7 @@ struct JournalCompatibilityTests {
         #"{"nodeFailed":{"node":"w-2","phase":"draining","reason":"30 min are over"}}"#,
         #"{"stopRequested":{"by":"person","who":"ops@bastion"}}"#,
         #"{"interrupted":{}}"#,
-        #"{"halted":{"reason":"w-2: 30 min are over"}}"#,
+        #"{"halted":{"code":"other","reason":"w-2: 30 min are over"}}"#,
         #"{"resumed":{}}"#,
         #"{"finished":{}}"#,
         #"{"takenUp":{"by":{"inputs":{"A":"b"},"plan":"abc","process":7,"release":"0.1.0","#
@@ -47,7 +47,7 @@ struct JournalCompatibilityTests {
         #"{"left":{"node":"w-1","reason":"no undo"}}"#,
         #"{"aborted":{}}"#,
         #"{"drifted":{"reason":"w-1 is gone"}}"#,
-        #"{"skipped":{"node":"w-1","reason":"is gone"}}"#,
+        #"{"skipped":{"code":"gone","node":"w-1","reason":"is gone"}}"#,
         #"{"gateOpened":{"gate":"errors","place":{"wave":{"_0":2}}}}"#,
         #"{"gateClosed":{"gate":"errors","place":{"campaign":{}},"reason":"2, not below 1"}}"#,
         #"{"foundOpen":{"node":"w-1"}}"#,

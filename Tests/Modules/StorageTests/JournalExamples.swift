@@ -41,7 +41,7 @@ enum JournalExamples {
         .nodeFailed(node: "w-2", phase: .draining, reason: "30 min are over"),
         .stopRequested(by: .person, user: "ops@bastion"),
         .interrupted,
-        .halted(reason: "w-2: 30 min are over", code: nil),
+        .halted(reason: "w-2: 30 min are over", code: .other),
         .resumed,
         .finished,
         .sessionStarted(
@@ -63,7 +63,7 @@ enum JournalExamples {
         .leftCordoned(node: "w-1", reason: "no undo"),
         .aborted,
         .drifted(reason: "w-1 is gone"),
-        .skipped(node: "w-1", reason: "is gone", code: nil),
+        .skipped(node: "w-1", reason: "is gone", code: .gone),
         .gatePassed(gate: "errors", point: .wave(2)),
         .gateFailed(gate: "errors", point: .start, reason: "2, not below 1"),
         .foundUncordoned(node: "w-1"),

@@ -8,7 +8,7 @@ import Testing
 /// Records that released programs have left behind; see `Tests/Fixtures/Released`.
 struct OldReleaseJournalTests {
     private let site = TemporaryStateFolder()
-    static let folders = ["56e6140", "aedf5816", "1260579e", "2516fdf3", "82bf5c7f"].flatMap { release in
+    static let folders = ["56e6140", "1260579e", "82bf5c7f", "c9510a55"].flatMap { release in
         ["finished", "killed-once-more", "paused"].map { "\(release)/\($0)" }
     }
 

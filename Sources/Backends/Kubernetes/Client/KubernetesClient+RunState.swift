@@ -8,8 +8,6 @@ extension KubernetesClient: RunStateStore {
     private static let name = "evenkeel-campaign"
     /// The run's state is compressed, because a ConfigMap holds only 1 MiB. That is too little for 5,000 nodes.
     private static let compressedRunStateKey = "campaign.gz"
-    /// The ConfigMap key under which older Evenkeel versions stored the run's state, without compression.
-    private static let legacyRunStateKey = "campaign"
 
     package var location: String { "configmap kube-system/\(Self.name)" }
 
@@ -49,7 +47,7 @@ extension KubernetesClient: RunStateStore {
             let packed = map.binaryData[Self.compressedRunStateKey].map { data in
                 tryOrLog { try Gzip.decompress(Array(data)) } ?? []
             }
-            let text = packed.map { String(decoding: $0, as: UTF8.self) } ?? map.data[Self.legacyRunStateKey] ?? ""
+            let text = packed.map { String(decoding: $0, as: UTF8.self) } ?? ""
             return StoredRunState(text: text, version: map.resourceVersion ?? "")
         }
     }

@@ -24,7 +24,7 @@ actor DashboardJournalReader {
     private struct DisplayedRun {
         var history: RunHistory
         var journalPosition = JournalReaderPosition()
-        var bars: NodeGanttBars
+        var recoveries = WorkloadRecoveryTimes()
         var health: [RunHealthSample.SampledObjectID: RunHealthSample] = [:]
         var log: [DashboardState.LogLine] = []
         var lines = 0
@@ -66,7 +66,7 @@ actor DashboardJournalReader {
 
     private static func begin(_ record: RunMetadata) throws -> DisplayedRun {
         let plan = try ParsedPlanWithRawJSON(of: record).plan
-        return DisplayedRun(history: RunHistory(record, plan), bars: NodeGanttBars(of: plan))
+        return DisplayedRun(history: RunHistory(record, plan))
     }
 
     // MARK: The dashboard's state
@@ -86,7 +86,11 @@ actor DashboardJournalReader {
         let report = status(following)
         let state = DashboardState(
             head: head(report, following.history),
-            nodes: nodes(report, following.bars.bars(at: now), now: now) + (report.tasks ?? []).map { row(of: $0) },
+            nodes: nodes(
+                report,
+                following.history.timeline.nodes(now: now).map(following.recoveries.shortening),
+                now: now
+            ) + (report.tasks ?? []).map { row(of: $0) },
             workloads: Self.workloads(following.health),
             log: following.log
         )
@@ -97,12 +101,12 @@ actor DashboardJournalReader {
     /// Returns the JSON that `evenkeel status --output json` prints.
     func status() async throws -> String { try PrintableJSON.text(of: status(try await current())) + "\n" }
 
-    func hasRunEnded() async throws -> Bool { [.finished, .aborted].contains(try await current().history.state) }
+    func hasRunEnded() async throws -> Bool { try await current().history.state.isOver }
 
     /// Returns the run's HTML report. Nil until the run has finished or was aborted.
     func report() async throws -> String? {
         let history = try await current().history
-        guard [.finished, .aborted].contains(history.state) else { return nil }
+        guard history.state.isOver else { return nil }
         let location = JournalLocation(stateFolder: StateFolder.folder(of: journal.file))
         let objectives = try await location.objectives(of: try await location.settings())
         let (availability, period) = try await AvailabilityHistoryLoader(location, now: time.now).loadHistory(
@@ -111,10 +115,7 @@ actor DashboardJournalReader {
             zone: .current,
             lookingBack: objectives.map(\.objective.window).max()
         )
-        return HTMLReportPage.render(
-            availability.report(on: period, about: .everything, objectives: objectives),
-            language: .en
-        )
+        return Document(availability.report(on: period, about: .everything, objectives: objectives), language: .en).html
     }
 
     // MARK: Reading new events
@@ -133,7 +134,7 @@ actor DashboardJournalReader {
             for: isLast ? RunLock.holderProcessID(journal: journal.file) : nil,
             beside: journal.file
         )
-        next.bars.add(tail.events, samples: tail.samples)
+        next.recoveries.add(tail.samples)
         for sample in tail.samples { next.health[sample.subject] = sample }
         next.samples += tail.samples.count
         Self.appendLog(tail.events, in: &next)
@@ -191,10 +192,11 @@ actor DashboardJournalReader {
 
     private func nodes(
         _ report: RunStatusReport,
-        _ bars: [String: [NodeGanttBars.Bar]],
+        _ timelines: [NodeTimeline],
         now: Instant
     ) -> [DashboardState.Node] {
-        report.nodes.map { node -> DashboardState.Node in
+        let bars = Dictionary(uniqueKeysWithValues: timelines.map { ($0.name, $0.spans) })
+        return report.nodes.map { node -> DashboardState.Node in
             let since = node.since.flatMap { Instant(text: $0)?.milliseconds }
             var shown = bars[node.node, default: []].map { bar in
                 let end = bar.interval.end

@@ -2,6 +2,7 @@ import ArgumentParser
 import Config
 import Foundation
 import Operations
+import Rollout
 import Simulation
 import Storage
 import Support

@@ -12,7 +12,7 @@ struct RecordedRunList {
         var startedAt: String
         var startedBy: String
         var plan: String
-        var state: RunHistory.RunLifecycleState
+        var state: RunState
         var reason: String?
         var nodesDone: Int
         var nodesTotal: Int
@@ -36,20 +36,12 @@ struct RecordedRunList {
             startedBy: report.startedBy,
             plan: report.plan,
             state: report.state,
-            reason: report.reason?.description ?? abortReason(of: history),
+            reason: report.reason?.description,
             nodesDone: report.nodesDone,
             nodesTotal: report.nodesTotal,
             lastEventAt: history.events.last.map { "\($0.at)" },
             title: history.plan.request.title.description
         )
-    }
-
-    /// Returns the text "aborted by USER", with the name of the user who aborted the run. Nil if the run was not
-    /// aborted.
-    private static func abortReason(of history: RunHistory) -> String? {
-        history.events.reversed().lazy.compactMap {
-            if case .aborting(let user) = $0.event { "aborted by \(user)" } else { nil }
-        }.first
     }
 
     /// Renders a table with one line for each run.
@@ -62,7 +54,7 @@ struct RecordedRunList {
         for entry in entries {
             let cells = [
                 Instant(text: entry.startedAt).map(style.clock.dateAndTime) ?? entry.startedAt, entry.title,
-                entry.state.text,
+                entry.state.rawValue,
                 "\(entry.nodesDone) of \(entry.nodesTotal)", entry.startedBy, entry.cluster, entry.reason ?? "",
                 entry.run,
             ]

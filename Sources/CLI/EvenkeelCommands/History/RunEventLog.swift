@@ -18,7 +18,7 @@ struct RunEventLog: Encodable, Sendable {
     var startedAt: String
     var startedBy: String
     var plan: String
-    var state: RunHistory.RunLifecycleState
+    var state: RunState
     var reason: String?
     var waivers: [String]
     /// The node's current state. Nil if the log covers the whole run.
@@ -63,7 +63,7 @@ struct RunEventLog: Encodable, Sendable {
         func time(_ text: String) -> String {
             Instant(text: text).map { "\(clock.dateAndTime($0).dropLast(5))\(clock.time($0))" } ?? text
         }
-        var lines = ["\(run) on \(cluster): \(state.text)"]
+        var lines = ["\(run) on \(cluster): \(state.rawValue)"]
         lines.append("begun \(time(startedAt)) (\(clock.name)) by \(startedBy), plan \(plan)")
         if let reason { lines.append(TerminalText.sanitized(reason)) }
         lines += waivers.map { "waiver: \(TerminalText.sanitized($0))" }
@@ -83,11 +83,7 @@ extension RunEvent {
     /// True if the event belongs in the node's log: events of the node, of its wave, and of the whole run.
     fileprivate func concerns(_ node: String, in history: RunHistory) -> Bool {
         if let subject = self.node ?? task?.name { return subject == node }
-        switch self {
-        case .waveAdmitted(let wave, _), .waveFinished(let wave):
-            return history.stateMachine.spec.waves.first { $0.number == wave }?.nodes.contains(node) == true
-        case .steering, .steered: return false
-        default: return true
-        }
+        guard let wave else { return !isSteering }
+        return history.stateMachine.spec.waves.first { $0.number == wave }?.nodes.contains(node) == true
     }
 }

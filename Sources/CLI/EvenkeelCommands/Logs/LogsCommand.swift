@@ -12,8 +12,8 @@ struct LogsCommand: AsyncParsableCommand {
         commandName: "logs",
         abstract: "Prints the output of the playbook steps on a node, also while a step is running.",
         discussion: """
-            It shows the last run that has this node. Reads only the state folder on this machine, which keeps up \
-            to 16 MiB of each step of the last 20 runs, without secrets.
+            It shows the last run that has this node. The state folder on this machine keeps up to 16 MiB of each \
+            step of the last 20 runs, without secrets. If it has no run, the cluster tells how each step has ended.
 
               evenkeel logs worker-3
               evenkeel logs worker-3 -f          until the node is done, or the run stops
@@ -33,11 +33,22 @@ struct LogsCommand: AsyncParsableCommand {
 
     @OptionGroup var records: JournalLocationOptions
 
+    @Option(
+        help: "The settings file; by default evenkeel.yaml in the working folder, if it exists.",
+        completion: .file()
+    )
+    var config: String?
+
+    @OptionGroup var lookup: RunLookupOptions
+
     private static let pollInterval: Duration = .milliseconds(500)
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            let journal = try records.location.journal()
+            var location = records.location
+            location.settingsPath = config
+            if let run = try await lookup.runInCluster(runID, unlessAt: location) { return try printLog(of: run) }
+            let journal = try location.journal()
             let runs = try await journal.runs()
             let history = try findRun(among: runs, in: journal.file)
             let isLast = history.record.id == runs.first?.id
@@ -46,6 +57,17 @@ struct LogsCommand: AsyncParsableCommand {
             }
             try await printLog(of: history, from: journal, isLast: isLast)
         }
+    }
+
+    private func printLog(of run: RunInCluster) throws {
+        let history = try run.history()
+        _ = try findRun(among: [history.record], in: "the cluster")
+        var log = NodeStepLog(of: node, clock: .system(from: history.record.startedAt))
+        let lines = history.events.flatMap { log.lines(for: $0) }
+        if !lines.isEmpty { Console.printResult(lines.joined(separator: "\n")) }
+        Console.printNote(
+            "evenkeel: this is \(run.id) as the cluster has it: the output of its steps is with \(run.user)"
+        )
     }
 
     /// Returns the history of the run to show, still without its events.

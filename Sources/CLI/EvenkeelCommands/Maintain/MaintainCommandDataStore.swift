@@ -80,7 +80,7 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
         }
         if history?.processID != nil { return local }
         guard EvenkeelSubprocessRunner.isInCluster else { return try await lastRunOutsideCluster(local) }
-        return try await options.withBackend(lastSettings) { backend in
+        return try await options.withBackend(lastSettings) { backend -> LastRunResumeData? in
             guard let copy = try await Self.sharedRunState(in: backend) else { return local }
             let lock = try await backend.lock()
             let isLeased = lock.map { !$0.isExpired && $0.holder.hasPrefix("\(copy.run.id) ") } ?? false
@@ -95,7 +95,7 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
             let isOwn =
                 owner != nil && owner == copy.ownershipID
                 || copy.isWritten(by: "\(copy.run.id) \(CurrentUser.holder(journal: journal))")
-            return isOwn && history.sessions.count >= remote.summary.sessionCount ? local : remote
+            return isOwn && history.summary.sessionCount >= remote.summary.sessionCount ? local : remote
         }
     }
 
@@ -107,7 +107,7 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
         guard let copy, copy.endedRuns.contains(run.summary.id) else { return run }
         let isAborted =
             try copy.run.id == run.summary.id && Self.run(of: copy, isActive: false).summary.state == .aborted
-        run.summary.state = isAborted ? .aborted : .finished
+        (run.summary.state, run.summary.stopCause) = (isAborted ? .aborted : .finished, nil)
         return run
     }
 
@@ -125,9 +125,9 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
     }
 
     private static func run(of copy: RunStateStoredInCluster, isActive: Bool) throws -> LastRunResumeData {
-        var history = RunHistory(copy.run, try ParsedPlanWithRawJSON(of: copy.run).plan)
+        var history = RunHistory(copy.run, try ParsedPlanWithRawJSON(of: copy.run).plan, hasProcess: isActive)
         history.add(copy.replayEvents)
-        let summary = UnattendedRunSummary(id: copy.run.id, history.events, history.stateMachine, isRunning: isActive)
+        let summary = history.summary
         return LastRunResumeData(
             summary: summary,
             playbook: history.plan.playbook,

@@ -47,9 +47,9 @@ struct MaintenanceMetricsEndpoint: Sendable {
                 ("\(label(outcome.maintenance)),outcome=\"\($0.rawValue)\"", Int64($0 == outcome.result ? 1 : 0))
             }
         }
-        let successes = (record.lastSuccess ?? [:]).sorted { $0.key < $1.key }
+        let successes = record.lastSuccess.sorted { $0.key < $1.key }
         let left = Dictionary(last.map { ($0.maintenance, $0.nodesLeft) }) { $1 }
-            .merging((record.open ?? [:]).filter { !$0.value.nodesLeft.isEmpty }.mapValues(\.nodesLeft.count)) { $1 }
+            .merging(record.open.filter { !$0.value.nodesLeft.isEmpty }.mapValues(\.nodesLeft.count)) { $1 }
         let families = [
             family(
                 "last_look_timestamp_seconds",
@@ -75,7 +75,7 @@ struct MaintenanceMetricsEndpoint: Sendable {
             family(
                 "undelivered_notices",
                 "Notices that a hook has not taken yet.",
-                [("", Int64(record.notices?.count ?? 0))]
+                [("", Int64(record.notices.count))]
             ),
         ]
         return (families.joined() + ["# EOF", ""]).joined(separator: "\n")

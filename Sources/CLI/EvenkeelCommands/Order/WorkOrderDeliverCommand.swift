@@ -87,7 +87,6 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
                 screen = DeliveryScreen(source, decision, reports: reports)
             }
             Console.writeOutput(screen.text)
-            warnAboutOlderAgents(of: order, among: statuses)
             for problem in found.unsigned.values.sorted() + found.unreadableSites + delivery.writeErrors.withoutRepeats
             {
                 Console.printNote("evenkeel: \(problem)")
@@ -127,19 +126,5 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
             }
         }
         return ends
-    }
-
-    private func warnAboutOlderAgents(of order: WorkOrder, among statuses: [RemoteSiteStatus]) {
-        let names = statuses.filter { status in
-            status.hasOlderAgent && order.sites?.contains { $0.name == status.site } == true
-        }
-        guard !names.isEmpty, order.staged != nil || order.action.hasTarget else { return }
-        let missing =
-            order.staged == nil
-            ? "keep this order from the runs of the site's own people, or to tell who may sign"
-            : "check the desk's signature on a permission to start, to follow tested versions, to tell who may sign, or to skip or undo a node"
-        Console.printNote(
-            "evenkeel: warning: the agent of \(names.map(\.site).joined(separator: ", ")) is too old to \(missing): renew it"
-        )
     }
 }

@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Operations
 import RemoteAgent
+import Rollout
 import Support
 
 extension WorkOrderMakeCommand {
@@ -41,7 +42,7 @@ extension WorkOrderMakeCommand {
         } else if action.hasTarget, let plan {
             sites = try recipients(ofTarget: plan, among: reports, isGroup: isGroup)
         } else if action.hasTarget, !isGroup || action.needsNodes, let run = reports[0].run {
-            if action.needsNodes || !["finished", "aborted"].contains(run.state) { sites[0].targetRun = run.run }
+            if action.needsNodes || !run.state.isOver { sites[0].targetRun = run.run }
         }
         if action.needsNodes { try requireOneSite(sites, among: reports) }
         order.address(to: sites, asGroup: order.staged == nil ? isGroup : sites.count > 1, at: now)
@@ -111,9 +112,6 @@ extension WorkOrderMakeCommand {
                 "--action \(action.rawValue): is for one site: name its folder with --reports",
                 code: .usage
             )
-        }
-        if report.isOfOlderAgent {
-            throw CommandError("the agent of \(report.site) is too old for --action \(action.rawValue): renew it first")
         }
         let known = report.run?.failedNodes?.map(\.name) ?? []
         for node in nodes where !known.isEmpty && !known.contains(node) {

@@ -133,8 +133,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             let order = try order(for: reports, isGroup: !allSites.isEmpty, at: now)
             let recipients = reports.filter { report in order.sites?.contains { $0.name == report.site } == true }
             try check(order, against: recipients)
-            let olderAgents = Set(recipients.filter(\.isOfOlderAgent).map(\.site))
-            try WorkOrderFile(order, olderAgents: olderAgents, salt: Self.randomBytes(), path: output).write()
+            try WorkOrderFile(order, salt: Self.randomBytes(), path: output).write()
             let name = order.sites.map {
                 $0.count == 1 ? "order \(order.serial) for \($0[0].name)" : "an order for \($0.count.counted("site"))"
             }
@@ -208,10 +207,9 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             if order.staged != nil, let problem = report.nextWindow?.problem(forOrderUntil: order.notAfter) {
                 Console.printNote("evenkeel: warning: \(report.site): \(problem)")
             }
-            if order.staged != nil || action == .note, !report.takesOrdersForManySites {
-                Console.printNote(
-                    "evenkeel: warning: the older agent of \(report.site) will refuse this order: renew it by an order of its own"
-                )
+            // One such site must not keep a stop from the others.
+            if let refusal = report.refusalOfOlderAgent(order), recipients.count == 1 || !action.isStopOrder {
+                throw CommandError("\(report.site): \(refusal)")
             }
         }
     }

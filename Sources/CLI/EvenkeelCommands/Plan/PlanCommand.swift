@@ -149,13 +149,9 @@ struct PlanMaintenance: PlanningSubcommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    /// Nodes that are not planned again. Earlier releases had this option for `evenkeel maintain`, so it keeps working.
-    @Option(help: .hidden)
-    var served: [String] = []
-
     func run() async throws {
         try await CommandErrorHandler.reporting {
-            try await plan(.maintenance(selection.nodes, finishedNodes: served))
+            try await plan(.maintenance(selection.nodes))
         }
     }
 }

@@ -10,8 +10,8 @@ struct ReportCommand: AsyncParsableCommand {
         abstract:
             "Reports what was done and how it affected users: availability, downtime, MTTR, error budgets, time out of service.",
         discussion: """
-            Reads what runs and `evenkeel watch` have recorded on this machine, not the cluster. Without a period, it reports \
-            on one run, by default the last one. Objectives come from the settings file.
+            Reads what runs and `evenkeel watch` have recorded on this machine. Without a period, it reports on one run: by \
+            default the last one, or the one that the cluster has if there is none here. Objectives come from the settings file.
 
               evenkeel report
               evenkeel report --run run-20260731090000-3fa9c1 --output json
@@ -27,6 +27,8 @@ struct ReportCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var source: ReportInputOptions
+
+    @OptionGroup var lookup: RunLookupOptions
 
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?
@@ -85,10 +87,16 @@ struct ReportCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let (context, zone) = (OperationContext.terminal, try period.zone())
+            let inCluster = period.isSet ? nil : try await lookup.runInCluster(runID, unlessAt: source.location)
+            if let inCluster {
+                Console.printNote(
+                    "evenkeel: this is \(inCluster.id) as the cluster has it: its health data and its latest evictions are with \(inCluster.user)"
+                )
+            }
             if evidence || period.isSet || !workloads.isEmpty || !nodes.isEmpty || output.needsPeriodReport
                 || prometheus.isSet
             {
-                let report = try await periodReport(in: zone, context)
+                let report = try await periodReport(in: zone, inCluster, context)
                 Console.writeOutput(
                     try output.render(
                         report,
@@ -98,17 +106,22 @@ struct ReportCommand: AsyncParsableCommand {
                     )
                 )
             } else {
-                let report = try await RunReportLoader.report(on: runID, at: source.location, in: context)
+                let report = try await RunReportLoader.report(on: runID, at: source.location, inCluster, in: context)
                 try report.show(as: output == .json ? .json : .text)
             }
         }
     }
 
-    private func periodReport(in zone: TimeZone, _ context: OperationContext) async throws -> AvailabilityReport {
+    private func periodReport(
+        in zone: TimeZone,
+        _ inCluster: RunInCluster?,
+        _ context: OperationContext
+    ) async throws -> AvailabilityReport {
         let requested = try period.period(zone, now: context.time.now)
         let settings = try await source.location.settings()
         var operation = PeriodReportOperation(source.location, settings, period: requested, zone: zone)
         (operation.runID, operation.workloads, operation.nodes) = (runID, workloads, nodes)
+        operation.runInCluster = inCluster
         operation.hasEvidence = evidence || table == .evidence
         operation.isForCustomer = !allWorkloads
         operation.prometheus = try prometheus.historyReader(settings)

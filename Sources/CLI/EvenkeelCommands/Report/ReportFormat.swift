@@ -20,16 +20,15 @@ enum ReportFormat: String, ExpressibleByArgument, CaseIterable {
     ) throws -> String {
         switch self {
         case .text:
-            TextReportRenderer.render(
-                report,
+            Document(report, forTerminalOf: Console.resultWidth).text(
                 width: Console.resultWidth,
                 height: Console.screenHeight,
                 color: Console.usesColor
             )
         case .json: try PrintableJSON.text(of: report) + "\n"
         case .csv: table?.render(report) ?? CSVReportRenderer.render(report)
-        case .html: HTMLReportPage.render(report, language: language, hasAppendix: hasAppendix)
-        case .markdown: MarkdownReportRenderer.render(report, language: language, hasAppendix: hasAppendix)
+        case .html: Document(report, language: language, hasAppendix: hasAppendix).html
+        case .markdown: Document(report, language: language, hasAppendix: hasAppendix).markdown
         case .openmetrics: OpenMetricsReportRenderer.render(report)
         }
     }

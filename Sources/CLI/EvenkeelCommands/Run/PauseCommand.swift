@@ -58,7 +58,7 @@ struct PauseCommand: AsyncParsableCommand {
     /// would resume it automatically.
     private func pauseWaitingRun(in file: String, _ files: MaintenanceStateFiles) async throws {
         let last = try await RunHistory.last(in: file)?.summary
-        guard let last, case .stopped = last.state, try files.readRecord() != nil else {
+        guard let last, last.stopCause != nil, try files.readRecord() != nil else {
             let hint = files.lastCheck == nil ? "" : "; to pause `evenkeel maintain`, set `paused: true` in its entry"
             throw CommandError("no run is active on this machine: see `evenkeel status`\(hint)")
         }

@@ -90,7 +90,7 @@ struct RunLauncher: Sendable {
         let hooks = HookRunner(
             settings.hooks,
             run: run.run,
-            waves: WaveStartAndEndDetector(run.choice.plan.waves, after: past),
+            waves: PlannedWaveTracker(run.choice.plan.waves, after: past),
             time: request.context.time,
             authorities: settings.caFile,
             ending: { isOver in await resultForHooks(of: run, at: context, isOver: isOver) },
@@ -190,7 +190,7 @@ struct RunLauncher: Sendable {
         of run: PreparedRun,
         at context: RunBackendAndJournal,
         isOver: Bool
-    ) async -> HookRunner.RunResult? {
+    ) async -> RunResult? {
         let report = await tryOrLog {
             try await RunReportLoader.report(
                 on: run.choice.record,
@@ -200,15 +200,7 @@ struct RunLauncher: Sendable {
                 at: request.context.time.now
             )
         }
-        return (report?.jsonReport).map { report in
-            HookRunner.RunResult(
-                nodesDone: report.totals.returned,
-                nodesTotal: report.totals.nodes,
-                secondsDown: report.totals.secondsDown,
-                nextCommand: isOver ? nil : commands.resume,
-                tasks: report.tasks ?? []
-            )
-        }
+        return report.map { RunResult($0, nextCommand: isOver ? nil : commands.resume) }
     }
 
     private func gates(at context: RunBackendAndJournal) async throws -> DefaultHealthGateChecker {

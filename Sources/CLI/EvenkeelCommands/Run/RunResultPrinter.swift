@@ -63,8 +63,9 @@ struct RunResultPrinter {
             reservedRows: conclusion.conclusion == .finished ? 2 * cordoned.count : haltMessageRows(with: advice)
         )
         let events = try await context.journal.events(of: choice.record.id)
-        let tasks = BetweenWavesTaskExecutionHistory.all(of: choice.plan, events, isRunning: false).map(\.summary)
-        guard case .halted(let reason) = conclusion.conclusion else {
+        let timeline = RunTimeline(choice.record, choice.plan, events: events)
+        let tasks = timeline.tasks.map(\.summary)
+        guard case .halted(let haltReason) = conclusion.conclusion else {
             for node in cordoned where await run.isSkipPermanent(node) {
                 let uncordon = launch.commands.uncordon(node, of: choice.record.id)
                 Console.printWrappedNote(
@@ -74,16 +75,17 @@ struct RunResultPrinter {
             if choice.plan.request.trialPhase?.kind == .back {
                 try await PodCreationDryRunCheck.runAndPrint(context.backend)
             }
-            let leftOut = SkippedNodeEntry.undoneWork(of: choice.plan, events)
+            let leftOut = timeline.undoneWork
             if leftOut.isEmpty { return }
             let missing = tasks.skippedEntries.isEmpty ? "nodes" : "its work"
             throw CommandError("finished, but not with all \(missing); \(leftOut.summaryText ?? "")", code: .incomplete)
         }
         keepPageOfHaltedRun()
-        if await run.awaitsWindow {
+        let (isPaused, reason) = (timeline.state == .paused, timeline.reason ?? haltReason)
+        if isPaused, recorded.haltCode == .awaitsWindow {
             return Console.printNote("evenkeel: \(reason); the service continues the run then")
         }
-        if await run.isDoneForNow {
+        if isPaused, recorded.haltCode == .lastWave {
             return Console.printNote("evenkeel: \(reason); \(launch.nextStepsMessage(cordoned: []))")
         }
         let isGate = await run.failedGate != nil
@@ -94,13 +96,13 @@ struct RunResultPrinter {
         let skipHint = tasks.first { $0.state == .failed && $0.role == nil }.map {
             "; to continue without the step, first run `\(launch.commands.skip($0.name))`"
         }
-        let outcome = await run.isPaused ? "paused safely" : "halted safely: \(cause)"
+        let outcome = isPaused ? "paused safely" : "halted safely: \(cause)"
         let message =
             advice?.appended(to: "\(subject)\(outcome); \(launch.cordonedMessage(cordoned))")
             ?? "\(subject)\(outcome); \(launch.nextStepsMessage(cordoned: cordoned))"
         throw CommandError(
             message + (skipHint ?? ""),
-            code: isGate ? .gate : conclusion.isInterrupted ? .interrupted : .halted
+            code: isGate ? .gate : conclusion.isInterrupted && timeline.stop?.cause != .failure ? .interrupted : .halted
         )
     }
 

@@ -28,8 +28,8 @@ struct SkipNodeRequestSender {
         if history.stateMachine.nodes[node] == nil, history.plan.tasks.contains(where: { $0.name == node }) {
             return try await skipTask(named: node, in: history, journal: journal.file)
         }
-        if [.finished, .aborted].contains(history.state) {
-            throw CommandError("\(record.id) is \(history.state.text): there is nothing to skip")
+        if history.state.isOver {
+            throw CommandError("\(record.id) is \(history.state.rawValue): there is nothing to skip")
         }
         guard history.stateMachine.nodes[node] != nil else {
             throw CommandError("\(node): is not in the plan of \(record.id): see `evenkeel status --verbose`")

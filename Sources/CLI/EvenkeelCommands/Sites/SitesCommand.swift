@@ -97,9 +97,9 @@ struct SitesCommand: AsyncParsableCommand {
             if let month, let save { return try await writeReports(of: found.siteNames, month: month, to: save) }
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: entries))
-            case .html: Console.writeOutput(RemoteSitesHTMLRenderer(entries, now: now, language: language).text)
+            case .html: Console.writeOutput(SitesOverview(entries, now: now).page(in: language).html)
             case .text:
-                let table = RemoteSitesTableRenderer(entries, now: now)
+                let table = SitesOverview(entries, now: now).forTerminal
                 Console.writeOutput(table.text(width: Console.resultWidth, color: Console.usesColor))
             }
             try found.requireSignatures()

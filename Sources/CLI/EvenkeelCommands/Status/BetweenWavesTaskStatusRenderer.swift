@@ -1,11 +1,12 @@
 import ClusterModel
 import Operations
 import Reporting
+import Rollout
 
 /// Renders the status of the work between waves: one-time playbook steps, and machines without a Node object.
 struct BetweenWavesTaskStatusRenderer {
     let tasks: [RunStatusReport.TaskEntry]
-    let runState: RunHistory.RunLifecycleState
+    let runState: RunState
     let commands: SuggestedCommands
     let style: TextLayoutOptions
 

@@ -23,6 +23,7 @@ struct NodeActionItems {
             node.leftCordoned.map { UserActionItem.note("\(node.node) is done, and was left cordoned: \($0)") }
         }
         return report.nodes.compactMap(hangingItem) + report.nodes.compactMap(failureItem) + skipped + leftCordoned
+            + report.uncordonedByHand.map { .note("\($0) is not cordoned any more, and its maintenance is not done") }
             + report.manuallyDrained.map(manualDrainItem)
     }
 
@@ -49,7 +50,7 @@ struct NodeActionItems {
         guard let failure = node.failure?.description, report.state != .finished else { return nil }
         let output = node.output ?? []
         var offers = [UserActionItem.Command(purpose: "read more", text: node.next ?? commands.history(of: node.node))]
-        if !node.isRequired, [.running, .stopping, .paused, .halted].contains(report.state) {
+        if !node.isRequired, report.executedBy == nil, [.running, .stopping, .paused, .halted].contains(report.state) {
             offers.append(UserActionItem.Command(purpose: "or continue without it", text: commands.skip(node.node)))
         }
         return UserActionItem(
@@ -64,7 +65,7 @@ struct NodeActionItems {
 
     private func cordonedItem(_ node: String, text: String) -> UserActionItem {
         // `evenkeel uncordon` needs the Lease, which an active run holds.
-        let purpose = report.process == nil ? "when it is healthy" : "after the run"
+        let purpose = !report.state.isActive ? "when it is healthy" : "after the run"
         return UserActionItem(
             summary: "\(node) stays cordoned",
             cause: "it was skipped",

@@ -103,6 +103,7 @@ struct RunStatusRenderer {
             text += ", \(action) \(at) by \(last.who)"
         }
         if let process = report.process { text += ", process \(process)" }
+        if report.executedBy != nil { text += ", as the cluster has it" }
         let waivers = report.waivers.flatMap {
             TextWrapper.lines("accepted: \($0)", width: style.textWidth, first: indent, rest: indent + "  ")
         }
@@ -125,7 +126,8 @@ struct RunStatusRenderer {
             let isExplainedBelow = node.failure != nil && report.state != .finished || node.mayHang
             let style: TextStyle = node.phase == .failed ? .bad : .plain
             table.add([
-                .init(node.node), .init("\(node.wave)"), .init(node.phase.label, style), .init(time),
+                .init(node.node), .init("\(node.wave)"),
+                .init(node.isRolledBack ? "rolled back" : node.phase.label, style), .init(time),
                 .init(isExplainedBelow ? "see below" : node.explanation.description),
             ])
         }
@@ -144,6 +146,9 @@ struct RunStatusRenderer {
     // MARK: Actions for the user
 
     private func nextCommands(needsUser: Bool) -> [String] {
+        if let user = report.executedBy, report.state.isActive {
+            return ["It runs as \(user), and can be paused only there."]
+        }
         if let suspects = report.suspectSteps { return HaltAdvice(suspects, commands).lines(width: style.textWidth) }
         if let node = report.nodeOfLastUndo, report.process != nil {
             return ["The steps of \(node) are being undone. Then the run halts again."]
@@ -227,7 +232,7 @@ extension RunStatusReport.NodeEntry {
     fileprivate var needsAttention: Bool { ![.waiting, .done].contains(phase.group) }
 }
 
-extension RunHistory.RunLifecycleState {
+extension RunState {
     /// The state's label and its text style.
     var label: (word: String, style: TextStyle) {
         switch self {

@@ -11,7 +11,7 @@ struct StatusCommand: AsyncParsableCommand {
         commandName: "status",
         abstract: "Shows the progress of a run and what it needs from you, also from another terminal.",
         discussion: """
-            Reads only the state folder on this machine. It does not contact the run or the cluster.
+            Reads the state folder on this machine. If that has no run, it shows the one that the cluster has.
 
               evenkeel status
               evenkeel status --watch            until the run ends or stops
@@ -23,6 +23,14 @@ struct StatusCommand: AsyncParsableCommand {
     )
 
     @OptionGroup var records: JournalLocationOptions
+
+    @Option(
+        help: "The settings file; by default evenkeel.yaml in the working folder, if it exists.",
+        completion: .file()
+    )
+    var config: String?
+
+    @OptionGroup var lookup: RunLookupOptions
 
     @Option(name: .customLong("run"), help: "The run; by default the last one.")
     var runID: String?
@@ -48,16 +56,47 @@ struct StatusCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let context = OperationContext.terminal
-            let operation = StatusOperation(records.location, run: runID, waitsForEnd: watch || wait)
+            var location = records.location
+            location.settingsPath = config
             var display = LiveStatusDisplay()
-            let result = try await operation.run(in: context) { status in
-                if watch { display.draw(screen(status, at: context.time.now)) }
+            func draw(_ status: StatusOperation.Run) { if watch { display.draw(screen(status, at: context.time.now)) } }
+            let result: StatusOperation.Result
+            if let status = try await statusFromCluster(unlessAt: location, context, whileWaiting: draw) {
+                result = .run(status)
+            } else {
+                result = try await StatusOperation(location, run: runID, waitsForEnd: watch || wait).run(
+                    in: context,
+                    whileWaiting: draw
+                )
             }
             display.erase()
             switch result {
             case .noRun(let maintenance): try show(only: maintenance, at: context.time.now)
-            case .run(let status): try show(status, at: context.time.now)
+            case .run(var status):
+                let nodes = status.report.cordonsToConfirm
+                status.report.markUncordoned(
+                    await lookup.uncordoned(among: nodes, config: config, journal: status.journal)
+                )
+                try show(status, at: context.time.now)
             }
+        }
+    }
+
+    private func statusFromCluster(
+        unlessAt location: JournalLocation,
+        _ context: OperationContext,
+        whileWaiting: (StatusOperation.Run) -> Void
+    ) async throws -> StatusOperation.Run? {
+        guard var run = try await lookup.runInCluster(runID, unlessAt: location) else { return nil }
+        while true {
+            let status = try StatusOperation.Run(run, options: lookup.arguments(config: config), at: location)
+            guard watch || wait, run.isActive else { return status }
+            whileWaiting(status)
+            try await context.time.sleep(until: context.time.now + .seconds(5))
+            guard let next = try await lookup.runInCluster(run.id, unlessAt: location) else {
+                throw CommandError("\(run.id): its state cannot be read from the cluster any more")
+            }
+            run = next
         }
     }
 
@@ -70,9 +109,9 @@ struct StatusCommand: AsyncParsableCommand {
         }
         if status.history.isStopped { throw ExitCode(ExitStatus.halted.rawValue) }
         guard watch || wait else { return }
-        if status.history.awaitsWindow { throw ExitCode(ExitStatus.halted.rawValue) }
+        if status.history.timeline.awaitsWindow { throw ExitCode(ExitStatus.halted.rawValue) }
         if status.history.state == .aborted { throw ExitCode(ExitStatus.failed.rawValue) }
-        if !SkippedNodeEntry.undoneWork(of: status.history.plan, status.history.events).isEmpty {
+        if !status.history.timeline.undoneWork.isEmpty {
             throw ExitCode(ExitStatus.incomplete.rawValue)
         }
     }

@@ -15,7 +15,7 @@ struct NormalizedArguments {
     /// Arguments after `--` belong to another program and stay unchanged.
     init(_ typed: [String]) {
         let own = Array(typed.prefix { $0 != "--" })
-        let words = own.first == "version" ? ["--version"] : DeprecatedCLINames.modernized(Self.commandFirst(own))
+        let words = own.first == "version" ? ["--version"] : Self.commandFirst(own)
         let command = TypedCommand(words)
         for word in words {
             // At the end, `--version` has no value, and so asks for the version of the program.

@@ -27,7 +27,7 @@ struct HealthRecording {
     func run(
         on backend: any ClusterBackend,
         identity: String?,
-        supervise: (HealthWatcher, [Work]) async throws -> Void
+        supervise: (_ live: @escaping @Sendable () async -> LiveClusterState, [Work]) async throws -> Void
     ) async throws {
         let time = MonotonicWallClock()
         let probes = try await probes(on: backend)
@@ -53,7 +53,15 @@ struct HealthRecording {
             Console.printNote("evenkeel: \(probes.count.counted("probe")) running, recorded in \(path)")
         }
         try await causes.during {
-            try await supervise(watcher, [{ try await watcher.run() }, { try await probes.run() }])
+            let runs: Work = { [journal] in
+                try await RunInCluster.follow(backend, beside: journal, time: time) { Console.printNote($0) }
+            }
+            let live: @Sendable () async -> LiveClusterState = {
+                var state = await watcher.liveState
+                state.workloadsWithFailingProbe = await probes.failingWorkloads
+                return state
+            }
+            try await supervise(live, [{ try await watcher.run() }, { try await probes.run() }, runs])
         }
         // The last data is also saved if the agent's task was cancelled.
         try await Task {

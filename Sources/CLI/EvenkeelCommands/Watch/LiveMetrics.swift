@@ -1,3 +1,4 @@
+import Availability
 import ClusterModel
 import Execution
 import Monitoring
@@ -16,7 +17,7 @@ struct LiveMetrics: Sendable {
         self.cluster = cluster
         lastRun = CachedText(time: time) { _ in
             guard let run = try await RunHistory.last(in: try journal()) else { return "" }
-            return Self.families(of: run.summary, run.events, cluster: cluster)
+            return Self.families(of: run.timeline, cluster: cluster)
         }
     }
 
@@ -26,8 +27,8 @@ struct LiveMetrics: Sendable {
         guard let watch else { return run }
         var text = OpenMetricsWriter()
         heartbeat(of: "watch", at: watch.recordedUntil, &text)
-        text.gauge("evenkeel_workloads_down", unit: nil, "Workloads that have no healthy pod now.") {
-            watch.workloadsDown.map { [([("cluster", cluster)], Double($0.count))] } ?? []
+        text.gauge("evenkeel_workloads_down", unit: nil, "Workloads that have no healthy pod now, or fail a probe.") {
+            watch.downCount.map { [([("cluster", cluster)], Double($0))] } ?? []
         }
         text.gauge("evenkeel_node_cordoned_timestamp_seconds", unit: "seconds", "When Evenkeel cordoned this node.") {
             Self.timestamps(watch.cordonedByEvenkeelSince, cluster: cluster)
@@ -49,19 +50,18 @@ struct LiveMetrics: Sendable {
         }
     }
 
-    static func families(of run: UnattendedRunSummary, _ events: [TimestampedRunEvent], cluster: String) -> String {
+    private static func families(of timeline: RunTimeline, cluster: String) -> String {
+        let run = UnattendedRunSummary(timeline)
         var text = OpenMetricsWriter()
         let labels = [("cluster", cluster), ("run", run.id)]
         text.gauge("evenkeel_last_run_active", unit: nil, "1 while a process executes the last run.") {
-            [(labels, run.state == .running ? 1 : 0)]
+            [(labels, run.state.isActive ? 1 : 0)]
         }
         text.gauge("evenkeel_last_run_needs_person", unit: nil, "1 if the last run has failed or crashed, and waits.") {
-            [(labels, run.state == .stopped(.failure) || run.state == .stopped(.crash) ? 1 : 0)]
+            [(labels, run.stopCause == .failure || run.stopCause == .crash ? 1 : 0)]
         }
         var cordonedAt: [String: Instant] = [:]
-        for entry in events {
-            if case .cordoned(let node) = entry.event { cordonedAt[node] = entry.at }
-        }
+        for node in timeline.nodes { cordonedAt[node.name] = node.outOfServicePeriods.last?.interval.start }
         let cordoned = run.isOver ? [] : Set(run.cordonedNodes)
         text.gauge(
             "evenkeel_last_run_node_cordoned_timestamp_seconds",

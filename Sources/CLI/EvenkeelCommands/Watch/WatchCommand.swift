@@ -77,10 +77,10 @@ struct WatchCommand: AsyncParsableCommand {
                     retention: retention,
                     isQuiet: quiet
                 )
-                try await recording.run(on: backend, identity: cluster.identity) { watcher, recorders in
+                try await recording.run(on: backend, identity: cluster.identity) { live, recorders in
                     var work = recorders
                     if let server {
-                        work.append { try await server.run { try await page.text(of: await watcher.liveState) } }
+                        work.append { try await server.run { try await page.text(of: await live()) } }
                     }
                     try await untilSignalled(work)
                 }

@@ -2,7 +2,7 @@ import Synchronization
 
 /// Stores a value together with the ID and the values of each ``LocalizableMessage`` in it.
 ///
-/// Each message stays in its place as English text, which scripts and earlier releases read. The value must be a JSON
+/// Each message stays in its place as English text, which scripts read. The value must be a JSON
 /// object, and gets one more key if any of its messages has values.
 package struct WithStoredMessages<Value> {
     package let value: Value

@@ -152,7 +152,9 @@ extension PlanFilePolicy.WaiverEntry {
         if cordonOwner != nil, rule != .externalCordon {
             throw .value(at: "\(path).rule", found: rule.rawValue, expected: "foreign-cordon, as it has a cordonOwner")
         }
-        let owner = cordonOwner ?? Waiver.cordonOwner(of: rule, inReason: reason)
+        // A plan of release 1.0 has the cordon's owner only in the reason.
+        let isOwn = rule == .externalCordon && reason.hasSuffix(Waiver.ownCordonReason)
+        let owner = cordonOwner ?? (isOwn ? String(reason.dropLast(Waiver.ownCordonReason.count)) : nil)
         return Waiver(rule: rule, subject: subject, reason: reason, expires: expires, cordonOwner: owner)
     }
 }

@@ -29,7 +29,7 @@ extension PlanVerifier {
     /// Checks the rules for canary waves (small test waves). The first wave with a worker must be one, and must not be
     /// too big.
     ///
-    /// More canary waves are optional, because older Evenkeel releases planned only one.
+    /// Further canary waves are optional.
     private func canaryViolations(
         _ wave: Wave,
         isFirst: Bool,

@@ -6,7 +6,7 @@ package struct RunBaseline: Hashable, Sendable, Codable {
     package var sources: [String] = []
     /// For each workload: the ports of its Services that were open on all its pods.
     package var workloads: [WorkloadID: Set<Int>] = [:]
-    /// Nil in the baseline of an earlier release.
+    /// Nil if the pods were not recorded, so that nothing is known of them.
     package var pods: PodBaseline?
     /// The user's probes and the balancer's servers that worked. Nil if there are none.
     package var services: [ServiceObservation]?

@@ -118,3 +118,27 @@ package struct RunHealthSample: Hashable, Sendable, Codable {
         self.observed = observed
     }
 }
+
+extension [TimestampedRunEvent] {
+    /// How the run knows that its node's machine is off. Nil again after an eviction, which needs a kubelet.
+    package var poweredOffEvidence: String? {
+        reduce(nil) { evidence, entry in
+            switch entry.event {
+            case .declaredPoweredOff(_, let proof): proof
+            case .evictionAdmitted: nil
+            default: evidence
+            }
+        }
+    }
+
+    /// Omits the start of each process that aborts the run or undoes a node. Its line would say "started by …".
+    package var withoutStartsOfAbortsAndUndos: [TimestampedRunEvent] {
+        indices.filter { index in
+            guard self[index].event.session != nil, index + 1 < count else { return true }
+            switch self[index + 1].event {
+            case .aborting, .undoRequested: return false
+            default: return true
+            }
+        }.map { self[$0] }
+    }
+}

@@ -7,12 +7,17 @@ package struct FinishedNodeFacts: Hashable, Sendable, Codable {
     package var isTested = false
     package var hasFailed = false
     package var readiness: NodeReadiness?
+    /// Nil for a worker.
+    var runsControlPlane: Bool?
+    /// Like `lastStepEnd`, it is stored with each node, and not in the facts that nodes share.
+    package var evictions: Int?
 
     package init() {}
 
     package init(of progress: NodeProgress) {
         (changedSteps, lastStepEnd, readiness) = (progress.changedSteps, progress.lastStepEnd, progress.readiness)
         (isTested, hasFailed) = (progress.isTested, progress.hasFailed)
+        runsControlPlane = progress.runsControlPlane ? true : nil
     }
 }
 
@@ -20,5 +25,6 @@ extension NodeProgress {
     mutating func restore(_ facts: FinishedNodeFacts) {
         (changedSteps, lastStepEnd, readiness) = (facts.changedSteps, facts.lastStepEnd, facts.readiness)
         (isTested, hasFailed) = (facts.isTested, facts.hasFailed)
+        runsControlPlane = facts.runsControlPlane == true
     }
 }

@@ -39,7 +39,9 @@ package struct NodeProgress: Hashable, Sendable {
     /// Only reboots that a playbook step caused are recorded.
     var lastReboot: LastReboot?
     /// When the last playbook step or undo script ended.
-    var lastStepEnd: Instant?
+    package internal(set) var lastStepEnd: Instant?
+    /// True if the node runs an API server or etcd as a static pod.
+    var runsControlPlane = false
     package internal(set) var podStartCheck = PodStartCheckState.notNeeded
     /// The node has failed the checks after its maintenance, and has not passed them since.
     var hasFailedVerification = false
@@ -166,7 +168,8 @@ package struct NodeProgress: Hashable, Sendable {
     /// Applies an event that affects only this node.
     mutating func apply(_ event: RunEvent, at instant: Instant) {
         switch event {
-        case .readinessRecorded(_, let fitness): self.readiness = fitness
+        case .readinessRecorded(let node, let fitness):
+            (readiness, runsControlPlane) = (fitness, fitness.hasControlPlanePods(on: node))
         case .evictionAdmitted(_, let pod, let uid), .deletionAdmitted(_, let pod, let uid, _):
             leaving[uid] = pod
             leavingSince[uid] = instant

@@ -36,7 +36,7 @@ extension RecordedRun {
         case .drifted(let reason): stopReason = stopReason ?? reason
         case .halted(let reason, let code):
             conclusion = .halted(reason: reason)
-            haltCode = HaltReasonCode(stored: code, reason: reason)
+            haltCode = code
         case .finished: conclusion = .finished
         case .resumed: resume(at: instant)
         case .steering(let nodes):
@@ -98,7 +98,7 @@ extension RecordedRun {
         case .skipRequested(_, let who, .some(true)): requestPermanentSkip(of: node, by: who)
         case .skipRequested(_, let who, _): requestSkip(of: node, by: who)
         case .skipped(_, let reason, let code):
-            applySkip(of: node, code ?? SkipReasonCode(legacyReason: reason), because: reason, at: instant)
+            applySkip(of: node, code, because: reason, at: instant)
         case .leftCordoned(_, let reason):
             // The node counts as done although it stays cordoned. Usually it was already cordoned before the run. It is
             // not done if it failed halfway, or if the run is aborting.

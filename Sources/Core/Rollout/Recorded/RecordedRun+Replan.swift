@@ -31,8 +31,7 @@ extension RecordedRun {
         let coming = Set(waves.flatMap(\.nodes))
         // An upgrade over several Kubernetes versions lists each node once for each version. A started node must finish
         // its current version, so it joins the first new wave even if a later wave lists it for the next version.
-        // An older Evenkeel release could record a first new wave that already installs the next version. `staying` is
-        // empty for such a journal, so that no node is in that wave twice.
+        // If that wave is already for the next version, it lists the node, which must not be in it twice.
         let staying =
             waves.first.map(hasCurrentVersion) == true
             ? startedNodes.subtracting(waves.filter(hasCurrentVersion).flatMap(\.nodes)) : []

@@ -59,7 +59,7 @@ package struct RecordedRun: Sendable {
     package internal(set) var pauseReason: LocalizableMessage?
     package internal(set) var conclusion: RunFinalStatus?
     /// The machine-readable reason why the run last halted.
-    var haltCode: HaltReasonCode?
+    package internal(set) var haltCode: HaltReasonCode?
     /// The progress of moving pods to emptier nodes after the last wave.
     var rebalanceProgress = RebalanceProgress()
     /// The progress of the work between the waves.
@@ -75,7 +75,7 @@ package struct RecordedRun: Sendable {
     var permanentSkips: [String: String] = [:]
     /// See ``RunStartOrResumeRecord/requiredNodes``.
     package internal(set) var requiredNodes: Set<String>?
-    /// The kind of each machine, and the updates that it gets. Nil in journals of older releases.
+    /// The kind of each machine, and the updates that it gets. Nil if no session has recorded them.
     package internal(set) var changes: PlannedChanges?
     /// The pods that the run has evicted, by node.
     var evictedPods: [String: [EvictedPod]] = [:]
@@ -144,20 +144,6 @@ package struct RecordedRun: Sendable {
         }
         let machines = spec.tasks.filter { progress(of: $0).startedAt != nil && !remainingTasks.contains($0) }
         return changes?.byKind(of: passed.keys + machines.compactMap(\.machine?.name))
-    }
-
-    /// True if an automatically started run has halted to wait for the next maintenance window. A new Evenkeel process
-    /// resumes the run in that window.
-    package var awaitsWindow: Bool { isDoneForNow && haltCode == .awaitsWindow }
-
-    /// True if the run has halted as requested, without a failure. A later process continues with the next wave.
-    package var isDoneForNow: Bool {
-        if case .halted = conclusion { haltCode == .lastWave || haltCode == .awaitsWindow } else { false }
-    }
-
-    /// True if nothing has failed, and the run has halted only because it was asked to stop.
-    package var isPaused: Bool {
-        if case .halted = conclusion { haltCode == .interrupted } else { false }
     }
 
     /// Changes the facts about a node, and notes the time if that begins a new phase.

@@ -4,7 +4,7 @@ import Planning
 /// Skips nodes at a user's request, while the run continues with the other nodes.
 ///
 /// A skip is permanent: a resumed run does not try the node again. The exception is a node that the run cannot do
-/// without. Such a node fails instead, as every skipped node with a started step did in older releases.
+/// without. Such a node fails instead.
 extension RunStateMachine {
     // MARK: Permanent skips
 

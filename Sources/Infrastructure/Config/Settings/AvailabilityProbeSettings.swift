@@ -19,7 +19,7 @@ package struct AvailabilityProbeSettings: Hashable, Sendable {
         workload: "kube-system/control-plane",
         name: "API",
         target: .api,
-        interval: .seconds(5),
+        interval: .seconds(1),
         timeout: .seconds(4)
     )
 

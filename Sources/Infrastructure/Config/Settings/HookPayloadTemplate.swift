@@ -11,6 +11,7 @@ package indirect enum HookPayloadTemplate: Hashable, Sendable {
     /// The names of all placeholders.
     package static let placeholders = [
         "event", "run", "cluster", "at", "text", "wave", "node", "reason", "nodesDone", "nodesTotal", "secondsDown",
+        "state",
         "maintenance", "outcome",
         "next",
     ]

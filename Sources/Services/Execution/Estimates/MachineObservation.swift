@@ -17,7 +17,7 @@ package struct MachineObservation: Hashable, Sendable {
     package var boot: Boot?
     /// The number of packages that the playbook will install.
     package var updates: Int?
-    /// Those packages. Nil if the playbook does not list them, as in plans of older releases.
+    /// Those packages. Nil if the playbook does not list them.
     package var packages: [PackageUpdate]?
     /// Whether a reboot will be due after the updates.
     package var willReboot: Bool?

@@ -46,11 +46,8 @@ extension RunExecutor {
 
     /// Keeps `admittedEvictions` up to date.
     func trackAdmittedEviction(_ event: RunEvent) {
-        switch event {
-        case .evictionAdmitted(_, let pod, let uid): admittedEvictions[uid] = pod
-        case .podGone(_, _, let uid): admittedEvictions[uid] = nil
-        default: break
-        }
+        if case .evictionAdmitted(_, let pod, let uid) = event { admittedEvictions[uid] = pod }
+        if case .podGone(_, _, let uid) = event { admittedEvictions[uid] = nil }
     }
 }
 

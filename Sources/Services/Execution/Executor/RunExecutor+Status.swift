@@ -8,12 +8,9 @@ extension RunExecutor {
     /// Reports an eviction, with the pod's workload, to the observers of the run's progress. Call this before the pod
     /// disappears, because the workload is read from the Pod object.
     func reportEviction(_ event: RunEvent, at instant: Instant) {
-        switch event {
-        case .evictionAdmitted(let node, let pod, _), .deletionAdmitted(let node, let pod, _, _):
-            guard let workload = stateMachine.cluster?.pod(pod)?.workload else { return }
-            report(.evicting(pod, of: workload, from: node, at: instant))
-        default: break
-        }
+        guard let pod = event.removedPod, let node = event.node, let workload = stateMachine.cluster?.pod(pod)?.workload
+        else { return }
+        report(.evicting(pod, of: workload, from: node, at: instant))
     }
 
     /// Returns the current status of the run.

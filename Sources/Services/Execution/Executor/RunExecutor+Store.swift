@@ -58,7 +58,7 @@ extension RunExecutor {
     }
 
     func saveSharedState(_ event: RunEvent, at instant: Instant) async throws {
-        guard RunStateStoredInCluster.mustStore(event) else { return }
+        guard event.isNeededForTakeover else { return }
         if isLarge, unsaved.add(event, at: instant) { return }
         try await save(after: event, at: instant)
     }

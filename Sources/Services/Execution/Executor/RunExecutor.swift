@@ -271,15 +271,6 @@ package actor RunExecutor {
     /// the run.
     package var failedGate: LocalizableMessage? { stateMachine.recorded.failedGate }
 
-    /// True if the run has halted as planned. Either the user asked to stop after a certain wave, or the run waits for
-    /// the next maintenance window.
-    package var isDoneForNow: Bool { stateMachine.recorded.isDoneForNow }
-
-    package var isPaused: Bool { stateMachine.recorded.isPaused }
-
-    /// True if the run has halted, and is to be resumed in the next maintenance window.
-    package var awaitsWindow: Bool { stateMachine.recorded.awaitsWindow }
-
     package var recordedRun: RecordedRun { stateMachine.recorded }
 
     /// The nodes that this run has cordoned at present.

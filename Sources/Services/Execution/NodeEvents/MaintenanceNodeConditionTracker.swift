@@ -7,16 +7,10 @@ import Rollout
 /// conditions are derived from the events of a run.
 struct MaintenanceNodeConditionTracker {
     private let run: String
-    /// For each node: the last pod whose eviction was refused, with the reason.
-    private var refusals: [String: RefusedEviction] = [:]
+    private var refusals = RefusedEvictions()
     /// For each node: the estimated start time of its maintenance, as last written to its conditions.
     private var startTimes: [String: Instant] = [:]
     private var shown: [String: [MaintenanceNodeCondition]] = [:]
-
-    private struct RefusedEviction {
-        var uid: String
-        var text: String
-    }
 
     /// At most this many nodes get the "maintenance planned" condition, because each node costs two API writes.
     private static let maxPlannedNodes = 100
@@ -43,9 +37,9 @@ struct MaintenanceNodeConditionTracker {
         at instant: Instant,
         in stateMachine: RunStateMachine
     ) -> [String: [MaintenanceNodeCondition]] {
-        trackRefusals(event)
+        refusals.apply(event)
         let nodes: [String]
-        if let node = event.node, !event.advancesSchedule {
+        if let node = event.node, !event.endsWorkOnNode {
             nodes = [node]
         } else {
             estimateStartTimes(from: instant, in: stateMachine)
@@ -60,18 +54,6 @@ struct MaintenanceNodeConditionTracker {
         return changes
     }
 
-    private mutating func trackRefusals(_ event: RunEvent) {
-        switch event {
-        case .evictionRefused(let node, let pod, let uid, let reason, _):
-            refusals[node] = RefusedEviction(uid: uid, text: "\(pod): \(reason)")
-        case .evictionAdmitted(let node, _, let uid), .podGone(let node, _, let uid),
-            .deletionAdmitted(let node, _, let uid, _):
-            if refusals[node]?.uid == uid { refusals[node] = nil }
-        case .drained(let node), .uncordoned(let node): refusals[node] = nil
-        default: break
-        }
-    }
-
     private func conditions(of node: String, in stateMachine: RunStateMachine) -> [MaintenanceNodeCondition] {
         guard let progress = stateMachine.nodes[node] else { return [] }
         guard progress.isCordoned else {
@@ -82,7 +64,7 @@ struct MaintenanceNodeConditionTracker {
         if let remark = progress.remark { return failed(while: progress.phase, remark) }
         switch progress.phase {
         case .pending, .admitted, .draining:
-            let obstacle = refusals[node].map { "waits for \($0.text)" } ?? "its pods leave"
+            let obstacle = refusals.last(on: node).map { "waits for \($0.pod): \($0.reason)" } ?? "its pods leave"
             return [condition(.inMaintenance, "the node is being drained"), condition(.draining, obstacle)]
         case .inMaintenance, .verifying, .returning: return [condition(.inMaintenance, "the node is in work"), drained]
         // The node is finished, but still cordoned. So it was removed from service permanently, and stays "drained".
@@ -123,17 +105,6 @@ struct MaintenanceNodeConditionTracker {
                 startTimes[node] = published ?? start
             }
             start = start + time + (wave.isCanary ? spec.soak : .zero)
-        }
-    }
-}
-
-extension RunEvent {
-    /// True if the event means that the run is done with a node. The maintenance of the remaining nodes might then
-    /// start sooner than estimated.
-    fileprivate var advancesSchedule: Bool {
-        switch self {
-        case .uncordoned, .skipped, .retired, .deleted: true
-        default: false
         }
     }
 }

@@ -98,9 +98,7 @@ package enum RunTakeover {
         holder: String
     ) async throws {
         guard let last = try await journal.lastRun() else { return }
-        switch try await journal.events(of: last.id).last?.event {
-        case .finished, .halted, .aborted: try await control.releaseLease(holder: "\(last.id) \(holder)")
-        default: break
-        }
+        guard try await journal.events(of: last.id).last?.event.endsProcess == true else { return }
+        try await control.releaseLease(holder: "\(last.id) \(holder)")
     }
 }

@@ -22,9 +22,7 @@ package struct MaintenanceStateFiles: Sendable {
     /// - Returns: nil if unattended maintenance has never used this state folder.
     /// - Throws: if the file is damaged.
     package func readRecord() throws -> UnattendedMaintenanceState? {
-        try FileManager.default.contents(atPath: record).map {
-            try JSONDecoder().decode(WithStoredMessages<UnattendedMaintenanceState>.self, from: $0).value
-        }
+        try FileManager.default.contents(atPath: record).map(UnattendedMaintenanceState.init(stored:))
     }
 
     /// The time when `evenkeel maintain` or `evenkeel agent` last checked whether maintenance is due.

@@ -1,4 +1,6 @@
 package import ClusterModel
+package import Foundation
+import Rollout
 
 /// The outcome of one maintenance window, for one entry under `maintenance` in the settings.
 package struct MaintenanceWindowOutcome: Hashable, Sendable, Codable {
@@ -75,9 +77,6 @@ package struct PendingHookNotification: Hashable, Sendable, Codable {
 }
 
 /// The state that unattended maintenance keeps across restarts.
-///
-/// Older releases wrote only the JSON keys `done`, `told`, `served` and `isAtWork`. These must keep their meaning, and
-/// all other keys must be optional.
 package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     /// The progress so far in a maintenance window whose final outcome is not recorded yet.
     package struct CurrentWindowProgress: Hashable, Sendable, Codable {
@@ -142,7 +141,7 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
 
         package init(_ run: UnattendedRunSummary) {
             (id, sessionCount, doneNodes) = (run.id, run.sessionCount, run.doneNodes)
-            (isRunning, isOver) = (run.state == .running, run.isOver)
+            (isRunning, isOver) = (run.state.isActive, run.isOver)
         }
 
         private enum CodingKeys: String, CodingKey {
@@ -172,27 +171,27 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
         }
     }
 
+    private var version = 3
     /// For each maintenance name: the closing time of the last window that has a recorded outcome.
     package var done: [String: Instant] = [:]
     /// For each maintenance name: the notifications already sent. They are not repeated until the next window opens.
     package var sentNotifications: [String: Set<String>] = [:]
     /// For each maintenance name: the nodes that are already finished. The list is kept because finishing all nodes
     /// might take several windows.
-    package var maintainedNodes: [String: [String]]?
-    /// True if the run was interrupted by a shutdown of Evenkeel, not by a user's pause. Only older releases set this
-    /// field.
+    package var maintainedNodes: [String: [String]] = [:]
+    /// True if a shutdown of Evenkeel has interrupted the run, although its journal shows a user's pause.
     package var wasRunning: Bool?
     /// For each maintenance name: its windows, in the format of the settings file.
-    package var windows: [String: [String]]?
+    package var windows: [String: [String]] = [:]
     /// By maintenance name: all maintenance windows before this time are already recorded.
-    package var accountedUntil: [String: Instant]?
+    package var accountedUntil: [String: Instant] = [:]
     /// For each maintenance name: the progress in the window that has no outcome yet.
-    package var open: [String: CurrentWindowProgress]?
+    package var open: [String: CurrentWindowProgress] = [:]
     /// The outcomes of the latest maintenance windows, oldest first.
-    package var outcomes: [MaintenanceWindowOutcome]?
+    package var outcomes: [MaintenanceWindowOutcome] = []
     /// For each maintenance name: the last time when all of its nodes were up to date.
-    package var lastSuccess: [String: Instant]?
-    package var notices: [PendingHookNotification]?
+    package var lastSuccess: [String: Instant] = [:]
+    package var notices: [PendingHookNotification] = []
     package var pause: PendingPauseRequest?
     /// The last discarded run. The cluster might still show it as unfinished, but the scheduler must ignore it.
     package var discardedRun: LastSeenProgress?
@@ -204,23 +203,36 @@ package struct UnattendedMaintenanceState: Hashable, Sendable, Codable {
     /// The ID of the run that the scheduler itself aborts, to plan again. That abort says nothing about its patch.
     package var replacedRun: String?
     /// For each maintenance name: its last aborted patch, until a run has passed or no node needs it any more.
-    package var abortedPatches: [String: AbortedPatch]?
+    package var abortedPatches: [String: AbortedPatch] = [:]
 
     package init() {}
 
     /// The last outcome of each `maintenance` entry in the settings, sorted by the entry's name.
     package var lastOutcomes: [MaintenanceWindowOutcome] {
-        Dictionary((outcomes ?? []).map { ($0.maintenance, $0) }) { $1 }.values.sorted {
+        Dictionary(outcomes.map { ($0.maintenance, $0) }) { $1 }.values.sorted {
             $0.maintenance < $1.maintenance
         }
     }
 
     private enum CodingKeys: String, CodingKey {
-        case done
+        case version, done
         case sentNotifications = "told"
         case maintainedNodes = "served"
         case wasRunning = "isAtWork"
         case windows, accountedUntil, open, outcomes, lastSuccess, notices, pause, discardedRun, lastRun,
             mayHaveNodesOut, retry, replacedRun, abortedPatches
+    }
+}
+
+extension UnattendedMaintenanceState {
+    /// Reads a state file of any version. Version 1 has only `done`, `told`, `served` and `isAtWork`.
+    package init(stored data: Data) throws {
+        let json = try VersionedJSON.upgraded(data, to: Self().version) { state in
+            for key in ["served", "windows", "accountedUntil", "open", "lastSuccess", "abortedPatches"] {
+                state.addMissing([key: VersionedJSON.Object()])
+            }
+            state.addMissing(["outcomes": [Any](), "notices": [Any]()])
+        }
+        self = try JSONDecoder().decode(WithStoredMessages<Self>.self, from: json).value
     }
 }

@@ -84,6 +84,8 @@ package struct AvailabilityProbeMonitor: Sendable {
     /// Runs the probes until the task is cancelled.
     package func run() async throws { try await runner.run() }
 
+    package var failingWorkloads: Set<String> { get async { await runner.failingWorkloads } }
+
     /// Writes the remaining results, and closes the connections and the file.
     package func finish() async throws {
         let outcome: Result<Void, any Error>

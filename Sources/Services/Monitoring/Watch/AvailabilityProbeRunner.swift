@@ -12,6 +12,7 @@ package actor AvailabilityProbeRunner {
     private struct ProbeState {
         var settings: AvailabilityProbeSettings
         var session: Int64?
+        var isFailing = false
         var queue = ProbeResultQueue()
         var fold: ProbeTimelineBuilder
         var statistics: ProbeResultCounts
@@ -60,6 +61,11 @@ package actor AvailabilityProbeRunner {
         }
     }
 
+    /// The workloads whose last check has failed, as `NAMESPACE/NAME`.
+    package var failingWorkloads: Set<String> {
+        Set(states.filter { $0.isFailing && !ProbeID($0.settings).isControlPlane }.map(\.settings.workload))
+    }
+
     /// Writes the remaining results before a clean exit.
     package func finish() async throws { try await flush() }
 
@@ -90,6 +96,7 @@ package actor AvailabilityProbeRunner {
         for entry in states[index].queue.end(number, result) {
             states[index].fold.add(entry.look, at: entry.at)
             states[index].statistics.count(entry.look)
+            states[index].isFailing = entry.look == .failed
         }
     }
 

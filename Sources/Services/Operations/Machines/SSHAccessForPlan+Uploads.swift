@@ -97,26 +97,3 @@ extension SSHAccessForPlan {
         return digests
     }
 }
-
-extension RunEvent {
-    /// The node whose maintenance has started, if this event shows that.
-    var maintainedNode: String? {
-        switch self {
-        case .stepFinished(let node, _, _), .rebooting(let node, _, _), .verified(let node), .retired(let node),
-            .uncordoned(let node):
-            node
-        case .skipRequested(let node, _, .some(true)): node
-        case .taskStarted(let task), .taskSkipped(let task, _): task.machine?.name
-        default: nil
-        }
-    }
-
-    /// The node's name, if the event says that the node is prepared or needs no maintenance.
-    var preparedNode: String? {
-        switch self {
-        case .prepared(let node, _): node
-        case .skipped(let node, _, let code) where code?.leavesNothingToDo == true: node
-        default: nil
-        }
-    }
-}

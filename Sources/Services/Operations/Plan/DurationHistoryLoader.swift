@@ -57,7 +57,7 @@ package struct DurationHistoryLoader: Sendable {
             let plan = try RunReportLoader.plan(of: record)
             guard name(of: plan.playbook) == name(of: playbook) else { continue }
             let report = try await RunReportLoader.report(on: record, plan, from: journal, at: now)
-            nodes += report.jsonReport.nodes.withOwnDrainTimes(by: try await journal.fullHistory(of: record.id))
+            nodes += report.nodesWithOwnDrainTimes
         }
         return nodes
     }

@@ -3,43 +3,15 @@ import Support
 /// One `NAME=VALUE` line of a `.env` file.
 ///
 /// A shell might read the same file, so quotes and comments are read as `sh` reads them. A line that a shell would
-/// expand or refuse has the meaning of earlier releases: all after the `=`, without its outer quotes.
+/// expand, or that has two meanings, is refused.
 struct DotEnvLine {
     let name: String
     let value: String
-    /// Set if a shell or an earlier release gives the line another value.
-    private(set) var warning: String?
 
     private static let advice = "put the value between single quotes"
 
-    /// Parses a line. Nil for an empty line or a comment. Messages never quote the line, because it might contain a
-    /// secret.
-    static func parse(_ line: Substring) throws -> DotEnvLine? {
-        let literal = DotEnvLine(literal: line)
-        do {
-            guard var parsed = try DotEnvLine(line: line) else { return nil }
-            if parsed.value != literal?.value {
-                parsed.warning =
-                    "is read as a shell reads it; earlier releases kept its backslashes, inner quotes, comment and blanks"
-            }
-            return parsed
-        } catch {
-            guard var literal else { throw error }
-            literal.warning = "is taken as it stands, but \(error)"
-            return literal
-        }
-    }
-
-    private init?(literal line: Substring) {
-        guard let sign = line.firstIndex(of: "="), sign != line.startIndex else { return nil }
-        let text = line[sign...].dropFirst()
-        let isQuoted = text.count > 1 && text.first == text.last && (text.first == "'" || text.first == "\"")
-        name = String(line[..<sign].trimmingPrefix(/[ \t]*(export[ \t]+)?/))
-        value = String(isQuoted ? text.dropFirst().dropLast() : text)
-    }
-
-    /// - Throws: if a shell would expand the line, or the line has two meanings.
-    private init?(line: Substring) throws {
+    /// Nil for an empty line or a comment. Errors never quote the line, because it might contain a secret.
+    init?(line: Substring) throws {
         var rest = line.drop(while: Self.isBlank)
         if rest.allSatisfy(\.isWhitespace) || rest.hasPrefix("#") { return nil }
         if let export = rest.prefixMatch(of: /export[ \t]+/) { rest = rest[export.range.upperBound...] }
@@ -66,8 +38,7 @@ struct DotEnvLine {
         let isOneWord = !value.replacing(/'[^']*'|"[^"]*"|\\./, with: "").contains(/[ \t&|<>()'"]/)
         // Reject a value with quotes or a backslash, because a shell would drop these characters.
         let hasQuoting = isOneWord && value.contains(/['"\\]/)
-        // Reject `A=x # comment`. Older Evenkeel releases read the comment as part of the value, so dropping it could
-        // silently change a secret.
+        // Reject `A=x # comment`. Docker reads the comment as a part of the value, and a shell does not.
         let hasComment = text[value.endIndex...].contains("#")
         // Reject a value that a shell would read differently. Examples are `A= x` (empty value), `A=~/x` (expanded
         // tilde), `A=x;` (dropped semicolon) and `A=x B=y` (second variable).

@@ -14,16 +14,15 @@ enum PlaybookInputParser {
     }
 
     /// Reads a file with lines of `NAME=VALUE`; see ``DotEnvLine``.
-    static func read(file: String, warn: (String) -> Void) throws -> [String: String] {
+    static func read(file: String) throws -> [String: String] {
         let text = try OwnerOnlyFileReader.text(of: file, what: "lines of NAME=VALUE")
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         return try lines.enumerated().reduce(into: [:]) { values, line in
             let place = "\(file):\(line.offset + 1)"
             let parsed: DotEnvLine?
             // Do not show the line itself, because it might contain a secret.
-            do { parsed = try DotEnvLine.parse(line.element) } catch { throw UserError("\(place): \(error)") }
+            do { parsed = try DotEnvLine(line: line.element) } catch { throw UserError("\(place): \(error)") }
             guard let parsed else { return }
-            if let warning = parsed.warning { warn("warning: \(place): \(warning)") }
             if let earlier = values.updateValue(parsed.value, forKey: parsed.name), earlier != parsed.value {
                 throw UserError("\(place): \(parsed.name) has another value in an earlier line: remove one of them")
             }

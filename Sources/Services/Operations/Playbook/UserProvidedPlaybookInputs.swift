@@ -86,7 +86,7 @@ extension PlaybookWithInputs {
     }
 
     private static func read(_ file: String, in context: OperationContext) throws -> [String: String] {
-        try PlaybookInputParser.read(file: file) { context.notify(.text($0)) }
+        try PlaybookInputParser.read(file: file)
     }
 
     /// Loads the plan's playbook. Every plan needs a playbook, except a plan that removes a node.

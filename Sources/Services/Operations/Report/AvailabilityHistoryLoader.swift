@@ -3,6 +3,7 @@ package import ClusterModel
 package import Foundation
 package import Monitoring
 package import Reporting
+import Rollout
 import Storage
 import Support
 
@@ -45,6 +46,9 @@ package struct AvailabilityHistoryLoader: Sendable {
         let work = recorded.runs.map(\.outline.time)
         time.start = AvailabilityHistory.earliestRelevantInstant(ofWork: work, reachingTo: time.start)
         var entries = try await recorded.entries(for: time, includingAll: withAllRuns)
+        let own = Set(recorded.candidates.map(\.outline.id))
+        entries += try RunInCluster.saved(beside: file, since: time.start, now: now).filter { !own.contains($0.id) }.map
+        { try $0.entry() }
         let observations = try HealthObservationDatabase.openForReading(
             path: HealthObservationDatabase.path(beside: file)
         )
@@ -94,7 +98,11 @@ package struct AvailabilityHistoryLoader: Sendable {
         guard let run = recorded.runs.first(where: { id == nil || $0.outline.id == id }) else {
             throw JournalLocation.noSuchRun(among: recorded.runs.map(\.outline.id), in: file)
         }
-        return ReportPeriod(try await run.entryWithSamples().interval(now: now), name: run.outline.id, zone: zone)
+        return ReportPeriod(
+            try await run.entryWithSamples().timeline.interval(now: now),
+            name: run.outline.id,
+            zone: zone
+        )
     }
 
     private func end(of period: ReportPeriod) -> Instant { min(period.interval.end, now) }

@@ -28,7 +28,9 @@ extension JournalLocation {
     }
 
     private func observations() throws -> HealthObservationDatabase? {
-        try HealthObservationDatabase.openForReading(path: HealthObservationDatabase.path(beside: try file()))
+        try tryOrLog { try file() }.flatMap {
+            try HealthObservationDatabase.openForReading(path: HealthObservationDatabase.path(beside: $0))
+        }
     }
 }
 

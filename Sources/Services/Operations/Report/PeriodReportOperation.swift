@@ -17,6 +17,8 @@ package struct PeriodReportOperation: Sendable {
     /// Patterns of `NAMESPACE/NAME`, in which `*` stands for any characters.
     package var workloads: [String] = []
     package var nodes: [String] = []
+    /// Takes the place of `runID` if this computer lacks that run.
+    package var runInCluster: RunInCluster?
     package var hasEvidence = false
     /// True to limit the report to the configured customer's workloads: those in `workloads`, or by default those
     /// with an objective.
@@ -32,12 +34,19 @@ package struct PeriodReportOperation: Sendable {
         let objectives = try await location.objectives(of: settings)
         let loader = AvailabilityHistoryLoader(location, now: now, prometheus: prometheus)
         let longestWindow = objectives.map(\.objective.window).max() ?? .zero
-        var (history, chosen) = try await loader.loadHistory(
-            run: period == nil ? .some(runID) : nil,
-            in: period,
-            zone: zone,
-            lookingBack: max(longestWindow, (period?.interval.duration ?? .zero) * 2.1)
-        )
+        var history: AvailabilityHistory
+        let chosen: ReportPeriod
+        if let runInCluster {
+            let run = try await RunReportLoader.report(on: nil, at: location, runInCluster, in: context)
+            (history, chosen) = (run.history, run.period(in: zone))
+        } else {
+            (history, chosen) = try await loader.loadHistory(
+                run: period == nil ? .some(runID) : nil,
+                in: period,
+                zone: zone,
+                lookingBack: max(longestWindow, (period?.interval.duration ?? .zero) * 2.1)
+            )
+        }
         history.recipient = AvailabilityReportRecipient(
             customer: settings.report.customer,
             contract: settings.report.contract,

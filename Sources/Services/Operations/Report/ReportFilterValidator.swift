@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Foundation
 import Reporting
+import Rollout
 import Support
 
 /// Checks names against the recorded nodes and workloads, so that a misspelt name gives an error instead of an empty

@@ -13,8 +13,16 @@ package enum RunReportLoader {
     package static func report(
         on runID: String?,
         at location: JournalLocation,
+        _ inCluster: RunInCluster? = nil,
         in context: OperationContext
     ) async throws -> RunReportBuilder {
+        if let inCluster {
+            return try await report(
+                on: inCluster.entry(),
+                observationsBeside: tryOrLog { try location.file() },
+                at: context.time.now
+            )
+        }
         let file = try location.file()
         let observationsPath = HealthObservationDatabase.path(beside: file)
         if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: observationsPath) {
@@ -48,16 +56,24 @@ package enum RunReportLoader {
     ) async throws -> RunReportBuilder {
         let events = try await journal.events(of: record.id)
         let samples = try await journal.samples(of: record.id)
-        var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
         var entry = AvailabilityHistory.RunLoadedFromJournal(run: record, plan: plan, events: events, samples: samples)
         entry.isActive = isAtWork
         entry.evictionRequests = try await journal.evictionRequests(of: record.id)
+        return try await report(on: entry, observationsBeside: file, at: now)
+    }
+
+    static func report(
+        on entry: AvailabilityHistory.RunLoadedFromJournal,
+        observationsBeside file: String?,
+        at now: Instant
+    ) async throws -> RunReportBuilder {
+        var (watch, probes): (RecordedClusterHealth, [ProbeMeasurements]) = (RecordedClusterHealth(), [])
         if let file,
             let observations = try HealthObservationDatabase.openForReading(
                 path: HealthObservationDatabase.path(beside: file)
             )
         {
-            let interval = entry.interval(now: now)
+            let interval = entry.timeline.interval(now: now)
             watch = try await observations.record(in: interval)
             probes = try await observations.probes(in: interval)
         }

@@ -23,13 +23,7 @@ package struct PoweredOffNode {
         _ access: SSHAccessResolver,
         at control: RunBackendAndJournal
     ) async throws {
-        let recordedProof = events.reduce(nil as String?) { recordedProof, entry in
-            switch entry.event {
-            case .declaredPoweredOff(_, let proof): proof
-            case .evictionAdmitted: nil
-            default: recordedProof
-            }
-        }
+        let recordedProof = events.poweredOffEvidence
         let isRequested = claim?.isProvided == true
         guard case .replace(let name, _) = plan.request.purpose else {
             if !isRequested { return nil }

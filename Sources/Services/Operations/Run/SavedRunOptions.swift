@@ -12,9 +12,8 @@ package struct SavedRunOptions: Codable, Hashable, Sendable {
     /// Options for executing the run, such as `--window`. `evenkeel resume` repeats them, but `evenkeel abort` does
     /// not.
     package var rules: [String]
-    /// The options that select the cluster, the settings and the state folder. Nil if an older Evenkeel release has
-    /// saved the options.
-    package var clusterOptions: [String]?
+    /// The options that select the cluster, the settings and the state folder.
+    package var clusterOptions: [String]
 
     private static let name = "origin.json"
 
@@ -24,10 +23,19 @@ package struct SavedRunOptions: Codable, Hashable, Sendable {
         (self.options, self.rules, self.clusterOptions) = (options, rules, clusterOptions)
     }
 
-    /// Reads the options that are saved next to the journal. Nil if an older Evenkeel release started the run.
+    /// Reads the options that are saved next to the journal. Nil if there are none.
     package static func read(beside journal: String) -> SavedRunOptions? {
         let data = FileManager.default.contents(atPath: StateFolder.folder(of: journal) + "/" + name)
         return data.flatMap { data in tryOrLog { try JSONDecoder().decode(SavedRunOptions.self, from: data) } }
+    }
+
+    /// Those of `clusterOptions` that say how to reach the cluster.
+    package var clusterOptionsForReading: [String] {
+        var options = clusterOptions
+        if let index = options.firstIndex(of: "--state-dir") {
+            options.removeSubrange(index...min(index + 1, options.count - 1))
+        }
+        return options
     }
 
     /// The maintenance windows that the user has passed with `--window`.
@@ -41,5 +49,18 @@ package struct SavedRunOptions: Codable, Hashable, Sendable {
     private enum CodingKeys: String, CodingKey {
         case folder, options, rules
         case clusterOptions = "site"
+    }
+}
+
+extension SavedRunOptions {
+    /// Upgrades the files of releases before 1.0. They lack `site`, and have the former names of two options.
+    package init(from decoder: any Decoder) throws {
+        let container = try decoder.container(keyedBy: CodingKeys.self)
+        func arguments(_ key: CodingKeys) throws -> [String] {
+            let renamed = ["--state": "--state-dir", "--metrics": "--metrics-listen"]
+            return try container.decodeIfPresent([String].self, forKey: key)?.map { renamed[$0] ?? $0 } ?? []
+        }
+        folder = try container.decode(String.self, forKey: .folder)
+        (options, rules, clusterOptions) = try (arguments(.options), arguments(.rules), arguments(.clusterOptions))
     }
 }

@@ -5,6 +5,8 @@ package struct SuggestedCommands: Hashable, Sendable {
     private let locationOptions: [String]
     private let origin: SavedRunOptions?
     private let folder: String
+    /// Who has the run's journal, as `USER@HOST`, if this computer knows the run only from the cluster.
+    package var journalOwner: String?
 
     /// - Parameters:
     ///   - locationOptions: options such as `--state-dir`.
@@ -24,9 +26,9 @@ package struct SuggestedCommands: Hashable, Sendable {
         )
     }
 
-    package var pause: String { ShellCommandFormatter.command(["pause"] + locationOptions) }
+    package var pause: String { atJournal(["pause"]) }
     /// Returns the command that makes the active run skip a node.
-    package func skip(_ node: String) -> String { ShellCommandFormatter.command(["skip", node] + locationOptions) }
+    package func skip(_ node: String) -> String { atJournal(["skip", node]) }
     package var report: String { ShellCommandFormatter.command(["report"] + locationOptions) }
     package var resume: String { launch("resume", (origin?.options ?? locationOptions) + (origin?.rules ?? [])) }
 
@@ -38,7 +40,9 @@ package struct SuggestedCommands: Hashable, Sendable {
     package var abort: String { launch("abort", origin?.options ?? locationOptions) }
 
     /// Returns the command that runs the `undo` scripts of a failed node.
-    package func undo(_ node: String) -> String { launch("undo", [node] + (origin?.options ?? locationOptions)) }
+    package func undo(_ node: String) -> String {
+        journalOwner == nil ? launch("undo", [node] + (origin?.options ?? locationOptions)) : atJournal(["undo", node])
+    }
 
     /// A run might leave a node cordoned. Returns the command that uncordons the node and removes the run's
     /// annotations.
@@ -52,7 +56,12 @@ package struct SuggestedCommands: Hashable, Sendable {
     package func logs(of node: String) -> String { ShellCommandFormatter.command(["logs", node] + locationOptions) }
 
     package func history(of node: String) -> String {
-        ShellCommandFormatter.command(["history", "show", node] + locationOptions)
+        journalOwner == nil ? atJournal(["history", "show", node]) : logs(of: node)
+    }
+
+    private func atJournal(_ words: [String]) -> String {
+        guard let journalOwner else { return ShellCommandFormatter.command(words + locationOptions) }
+        return "\(ShellCommandFormatter.command(words))  # as \(ShellCommandFormatter.quoted(journalOwner))"
     }
 
     private func launch(_ command: String, _ options: [String]) -> String {

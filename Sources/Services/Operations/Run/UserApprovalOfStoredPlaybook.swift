@@ -69,7 +69,7 @@ package struct UserApprovalOfStoredPlaybook: Sendable {
 extension UserProvidedPlaybookInputs {
     fileprivate func names() throws -> Set<String> {
         // The run reads the file again, and warns then.
-        let inFile = try file.map { try PlaybookInputParser.read(file: $0) { _ in } } ?? [:]
+        let inFile = try file.map { try PlaybookInputParser.read(file: $0) } ?? [:]
         return Set(try PlaybookInputParser.read(pairs).keys).union(inFile.keys)
     }
 }

@@ -45,6 +45,24 @@ package struct JournalLocation: Hashable, Sendable {
     /// Opens the journal of runs read-only.
     package func journal() throws -> SQLiteJournal { try SQLiteJournal.openForReading(path: try file()) }
 
+    /// False if this computer is known not to have the run, or no run at all if `id` is nil.
+    package func hasRun(_ id: String?) async -> Bool {
+        guard let file = tryOrLog({ try file() }) else {
+            // With several clusters, the user has to choose one first.
+            return clusterName == nil && StateFolder.journalPaths(state: stateFolder).count > 1
+        }
+        do {
+            let journal = try SQLiteJournal.openForReading(path: file)
+            defer { tryOrLog { try journal.close() } }
+            return try await journal.runOutlines().contains { id == nil || $0.id == id }
+        } catch HistoryDatabaseError.noRuns {
+            return false
+        } catch {
+            DebugLog.dropped(error)
+            return true
+        }
+    }
+
     /// Opens the journal of runs and the journal of manual drains, if they exist.
     package func journals() throws -> [SQLiteJournal] {
         let runs = try file()

@@ -1,3 +1,4 @@
+import Availability
 package import ClusterModel
 import Execution
 import Planning
@@ -11,11 +12,12 @@ extension JournalLocation {
         let journal = try journal()
         defer { tryOrLog { try journal.close() } }
         for run in try await journal.runs() {
-            let request = try ParsedPlanWithRawJSON(of: run).plan.request
-            guard request.returnsNodes, request.installedVersion == nil else { continue }
-            for entry in try await journal.events(of: run.id).reversed() {
-                if case .verified = entry.event { return entry.at }
-            }
+            let plan = try ParsedPlanWithRawJSON(of: run).plan
+            guard plan.request.returnsNodes, plan.request.installedVersion == nil else { continue }
+            let nodes = RunTimeline(run, plan, events: try await journal.events(of: run.id)).nodes.filter(
+                \.isMaintained
+            )
+            if let last = nodes.compactMap(\.outOfServicePeriods.last?.interval.end).max() { return last }
         }
         return nil
     }

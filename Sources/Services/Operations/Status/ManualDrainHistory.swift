@@ -56,7 +56,7 @@ package enum ManualDrainHistory {
                 let node = history.plan.waves.first?.nodes.first, seen.insert(node).inserted,
                 history.stateMachine.recorded.cordonedNodes.contains(node)
             else { continue }
-            open.append((node, record, !history.events.isCordonOnly))
+            open.append((node, record, !history.timeline.isCordonOnly))
         }
         return open
     }

@@ -4,20 +4,10 @@ import Planning
 import Rollout
 
 extension RunHistory {
-    /// The node that the run's last process was asked to undo. Nil if that process has started, resumed or aborted the run.
-    package var nodeOfLastUndo: String? {
-        for entry in events.reversed() {
-            switch entry.event {
-            case .undoRequested(let node, _): return node
-            case .resumed, .aborting: return nil
-            default: continue
-            }
-        }
-        return nil
-    }
-
     /// True if the run has halted. An undo that has crashed can be repeated too, because it has touched no other node.
-    var allowsUndo: Bool { [.halted, .paused].contains(state) || state == .crashed && nodeOfLastUndo != nil }
+    var allowsUndo: Bool {
+        [.halted, .paused].contains(state) || state == .crashed && timeline.processes.nodeOfLastUndo != nil
+    }
 
     /// Returns the state of the run, which also knows the steps that can be undone.
     ///

@@ -1,8 +1,8 @@
 package import ClusterModel
 import Execution
 import Planning
-package import Reporting
-import Rollout
+import Reporting
+package import Rollout
 
 extension RunStatusReport {
     /// The status of a run-once playbook step, or of the maintenance of a machine that is no Node.
@@ -35,8 +35,7 @@ extension RunStatusReport {
 
     /// Returns an entry for each task, in the order of the plan.
     package static func taskEntries(_ history: RunHistory) -> [TaskEntry] {
-        BetweenWavesTaskExecutionHistory.all(of: history.plan, history.events, isRunning: history.processID != nil).map
-        { timeline in
+        history.timeline.tasks.map { timeline in
             var entry = TaskEntry(summary: timeline.summary, explanation: explanation(of: timeline, in: history))
             entry.isRequired = timeline.task.upgradesAPIServer
             if entry.summary.state == .failed { entry.output = lastLines(of: timeline.failedOutput) }
@@ -56,7 +55,7 @@ extension RunStatusReport {
     }
 
     private static func explanation(
-        of timeline: BetweenWavesTaskExecutionHistory,
+        of timeline: TaskTimeline,
         in history: RunHistory
     ) -> LocalizableMessage {
         let summary = timeline.summary

@@ -1,7 +1,7 @@
 package import ClusterModel
-package import Execution
+import Execution
 package import Planning
-package import Reporting
+import Reporting
 package import Rollout
 
 /// The status of a run, as `evenkeel status` prints it in JSON. The text output uses the same values.
@@ -31,6 +31,8 @@ package struct RunStatusReport: Encodable {
         /// True if the run cannot finish without this node.
         package var isRequired = false
         package var wasUncordonedAfterSkip = false
+        /// True if the node has passed its checks, but no longer has its update.
+        package var isRolledBack = false
 
         private enum CodingKeys: String, CodingKey {
             case node, wave, phase, stepsDone, steps, cordoned, since, explanation, leftCordoned, wait
@@ -96,12 +98,14 @@ package struct RunStatusReport: Encodable {
 
     package var run: String
     package var cluster: String
-    package var state: RunHistory.RunLifecycleState
+    package var state: RunState
     package var reason: LocalizableMessage?
     /// What the whole run is waiting for. Nil if some nodes are in maintenance, or if no process is executing the run.
     package var wait: WaitEntry?
     /// The ID of the local process that is executing the run.
     package var process: Int?
+    /// Who has executed the run last, as `USER@HOST`. Set only if the run was read from the cluster.
+    package var executedBy: String?
     package var startedAt: String
     package var startedBy: String
     /// SHA-256 of the plan file.
@@ -125,7 +129,7 @@ package struct RunStatusReport: Encodable {
     /// The command that the user should run next.
     package var next: String?
     /// The reason why no process is executing the run, although the run is not finished.
-    package var stoppedBy: UnattendedRunSummary.StopCause?
+    package var stoppedBy: RunStopCause?
     /// The settings with which the run started, such as its maintenance windows. For an unattended run, they also say
     /// what triggered it.
     package var terms: RunStartSettings?
@@ -133,7 +137,7 @@ package struct RunStatusReport: Encodable {
     package var maintenance: UnattendedMaintenanceStatus?
     /// True if the last process has aborted the run, or has begun to.
     package let isAborting: Bool
-    /// See ``RunHistory/nodeOfLastUndo``.
+    /// See ``RunProcessLog/nodeOfLastUndo``.
     package let nodeOfLastUndo: String?
     /// Nil unless the run has stopped, and a step may have caused the failure of a node.
     package let suspectSteps: SuspectSteps?
@@ -141,10 +145,30 @@ package struct RunStatusReport: Encodable {
     package let testedChanges: ChangesByKind?
     /// True if an order of `evenkeel agent` has started the run.
     package let isOfOrder: Bool
-    /// See ``UnattendedRunSummary/stopRequesters``.
+    /// See ``RunTimeline/stopRequesters``.
     package let stopRequesters: [String]
     /// True if the end of the run cannot be estimated now.
     package let isDelayed: Bool
+
+    /// The nodes that were uncordoned without Evenkeel.
+    package private(set) var uncordonedByHand: [String] = []
+
+    /// The nodes that the records show as cordoned, and that no process watches.
+    package var cordonsToConfirm: [String] {
+        ((state.isActive ? [] : nodes.filter(\.cordoned).map(\.node)) + manuallyDrained.map(\.node)).withoutRepeats
+    }
+
+    package mutating func markUncordoned(_ names: Set<String>) {
+        manuallyDrained.removeAll { names.contains($0.node) }
+        for index in nodes.indices where nodes[index].cordoned && names.contains(nodes[index].node) {
+            nodes[index].cordoned = false
+            if nodes[index].phase == .skipped {
+                (nodes[index].wasUncordonedAfterSkip, nodes[index].next) = (true, nil)
+            } else {
+                uncordonedByHand.append(nodes[index].node)
+            }
+        }
+    }
 
     /// The failure message of each failed node.
     package var failures: [String: LocalizableMessage] {
@@ -173,17 +197,14 @@ package struct RunStatusReport: Encodable {
         nodes = Self.entries(history, commands)
         versionStep = stateMachine.recorded.versionStep
         (isAborting, testedChanges) = (stateMachine.isAborting, stateMachine.recorded.testedChanges)
-        (nodeOfLastUndo, suspectSteps) = (history.nodeOfLastUndo, SuspectSteps(of: history))
+        (nodeOfLastUndo, suspectSteps) = (history.timeline.processes.nodeOfLastUndo, SuspectSteps(of: history))
         isDelayed = history.status.map { $0.isDelayed(at: $0.at) } ?? false
         let taskEntries = Self.taskEntries(history)
         tasks = taskEntries.isEmpty ? nil : taskEntries
-        skippedNodes = SkippedNodeEntry.all(of: history.plan, history.events)
-        let missing = Set(skippedNodes.map(\.node))
-        nodesDone = nodes.count {
-            [.returned, .recovered, .skipped].contains($0.phase) && !missing.contains($0.node)
-        }
-        nodesTotal = missing.union(nodes.map(\.node)).count
-        sessions = history.sessions.map { session, at in
+        let timeline = history.timeline
+        skippedNodes = timeline.skippedNodes
+        (nodesDone, nodesTotal) = timeline.progress
+        sessions = timeline.processes.sessions.map { session, at in
             StartOrResumeRecord(
                 who: session.user,
                 process: session.process,
@@ -193,31 +214,33 @@ package struct RunStatusReport: Encodable {
             )
         }
         waivers = history.waivers
-        let summary = history.summary
-        let start = history.sessions.first?.hand
-        (isOfOrder, stopRequesters) = (
-            (start?.approvals?.first?.order ?? start?.conditions?.order) != nil, summary.stopRequesters
-        )
+        let start = timeline.processes.sessions.first?.record
+        isOfOrder = (start?.approvals?.first?.order ?? start?.conditions?.order) != nil
+        (stoppedBy, stopRequesters) = (timeline.stop?.cause, timeline.stopRequesters)
         next = history.nextCommand(commands)
-        if case .stopped(let stop) = summary.state { stoppedBy = stop }
-        terms = summary.startSettings.flatMap { $0.windows.isEmpty && $0.maintenance == nil ? nil : $0 }
+        terms = timeline.processes.sessions.last?.record.conditions.flatMap {
+            $0.windows.isEmpty && $0.maintenance == nil ? nil : $0
+        }
     }
 
     /// Returns an entry for each node, in the order of the waves.
     private static func entries(_ history: RunHistory, _ commands: SuggestedCommands) -> [NodeEntry] {
         let stateMachine = history.stateMachine
         let explanation = history.nodeStatusText
-        let left = leftCordoned(history.events)
-        let output = failedStepOutput(history.events)
         let live = Dictionary(
             (history.status?.nodes ?? []).map { ($0.node, $0) },
             uniquingKeysWith: { _, last in last }
         )
         let now = history.status?.at ?? Instant(milliseconds: 0)
-        return shownWaves(of: stateMachine).compactMap { node, wave, awaitsNextVersion -> NodeEntry? in
-            guard let progress = awaitsNextVersion ? NodeProgress.notStarted : stateMachine.nodes[node] else {
-                return nil
-            }
+        let order = Dictionary(zip(stateMachine.spec.waves.flatMap(\.nodes), 0...)) { first, _ in first }
+        let nodes = history.timeline.nodes.map { ($0, $0.place.progress.plannedWave ?? $0.place.wave) }.sorted {
+            ($0.1, order[$0.0.name] ?? .max, $0.0.name) < ($1.1, order[$1.0.name] ?? .max, $1.0.name)
+        }
+        return nodes.map { timeline, wave -> NodeEntry in
+            let (node, progress) = (timeline.name, timeline.place.progress)
+            // `evenkeel uncordon` can come after the end of the run.
+            let isCordoned = stateMachine.nodes[node]?.isCordoned == true
+            let failedStep = timeline.stepTimes.last.flatMap { $0.report.outcome == .failed ? $0.report : nil }
             // Use the node's live status only if its phase matches the journal. Otherwise the live status might be
             // outdated.
             let present = live[node].flatMap { $0.phase == progress.phase ? $0 : nil }
@@ -227,21 +250,22 @@ package struct RunStatusReport: Encodable {
                 phase: progress.phase,
                 stepsDone: progress.stepsDone,
                 steps: stateMachine.spec.steps[node, default: []].count,
-                cordoned: progress.isCordoned,
+                cordoned: isCordoned,
                 since: progress.phaseStartedAt.milliseconds == 0 ? nil : "\(progress.phaseStartedAt)",
                 explanation: present?.runningStep?.text(at: now) ?? present?.wait?.reason ?? explanation.text(of: node),
-                leftCordoned: [.returned, .recovered].contains(progress.phase) ? left[node] : nil,
+                leftCordoned: [.returned, .recovered].contains(progress.phase) ? timeline.leftCordoned : nil,
                 wait: present?.wait.map(WaitEntry.init),
                 runningStep: present?.runningStep.map { RunningStepEntry($0, at: now) },
                 failure: progress.phase == .failed ? progress.failure?.reason : nil,
-                output: progress.phase == .failed ? output[node] : nil
+                output: progress.phase == .failed ? failedStep.flatMap { lastLines(of: $0.output) } : nil
             )
+            entry.isRolledBack = timeline.isUndone && [.returned, .recovered].contains(progress.phase)
             entry.mayHang = present?.mayHang(at: now) == true
-            entry.wasUncordonedAfterSkip = progress.phase == .skipped && !progress.isUntouched && !progress.isCordoned
+            entry.wasUncordonedAfterSkip = progress.phase == .skipped && !progress.isUntouched && !isCordoned
             entry.isRequired = stateMachine.recorded.isRequired(node)
             if progress.phase == .failed {
                 entry.next = entry.output == nil ? commands.history(of: node) : commands.logs(of: node)
-            } else if progress.isSkippedAndCordoned {
+            } else if progress.isSkippedAndCordoned, isCordoned {
                 entry.next = commands.uncordon(node, of: history.record.id)
             } else if entry.mayHang {
                 entry.next = entry.isRequired ? commands.logs(of: node) : commands.skip(node)
@@ -250,65 +274,18 @@ package struct RunStatusReport: Encodable {
         }
     }
 
-    /// Returns the wave to show for each node: the wave that it waits for, or else the last wave that it was in.
-    private static func shownWaves(
-        of stateMachine: RunStateMachine
-    ) -> [(node: String, wave: Int, awaitsNextVersion: Bool)] {
-        let later = stateMachine.recorded.laterWaves
-        let reached = stateMachine.spec.waves.prefix(stateMachine.waveIndex + 1).flatMap { wave in
-            wave.nodes.map { ($0, wave.number) }
-        }
-        let lastReached = Dictionary(reached) { _, last in last }
-        let current = Set(stateMachine.currentWave?.nodes ?? [])
-        var seen: Set<String> = []
-        let names = (stateMachine.spec.waves.flatMap(\.nodes) + stateMachine.nodes.keys.sorted()).filter {
-            seen.insert($0).inserted
-        }
-        let entries = names.map { node -> (node: String, wave: Int, awaitsNextVersion: Bool) in
-            let progress = stateMachine.nodes[node]
-            if let wave = later[node] {
-                if progress?.phase == .recovered, wave.version != nil { return (node, wave.number, true) }
-                if progress?.phase == .pending, !current.contains(node) { return (node, wave.number, false) }
-            }
-            let number = progress?.plannedWave ?? lastReached[node] ?? later[node]?.number
-            return (node, number ?? stateMachine.recorded.waveNumbers.last, false)
-        }
-        return entries.enumerated().sorted { ($0.element.wave, $0.offset) < ($1.element.wave, $1.offset) }.map(
-            \.element
-        )
-    }
-
     /// Returns the last three lines of a step's output. The very last line alone is often not helpful.
     static func lastLines(of output: String) -> [String]? {
         let lines = output.split(whereSeparator: \.isNewline).filter { !$0.allSatisfy(\.isWhitespace) }
         return lines.isEmpty ? nil : lines.suffix(3).map(String.init)
     }
 
-    /// Returns the last output lines of each node's failed step.
-    private static func failedStepOutput(_ events: [TimestampedRunEvent]) -> [String: [String]] {
-        events.reduce(into: [:]) { outputByNode, entry in
-            guard case .stepFinished(let node, _, let report) = entry.event else { return }
-            outputByNode[node] = report.outcome == .failed ? lastLines(of: report.output) : nil
-        }
-    }
-
-    /// Returns why each node stays cordoned. Includes nodes that were cordoned before the run, because a run does not
-    /// uncordon those.
-    private static func leftCordoned(_ events: [TimestampedRunEvent]) -> [String: LocalizableMessage] {
-        events.reduce(into: [:]) { left, entry in
-            switch entry.event {
-            case .leftCordoned(let node, let reason): left[node] = reason
-            case .cordoned(let node), .uncordoned(let node): left[node] = nil
-            default: break
-            }
-        }
-    }
-
     private enum CodingKeys: String, CodingKey {
-        case run, cluster, state, reason, wait, process, startedAt, startedBy, plan, wave, waves, nodesDone, nodesTotal,
+        case run, cluster, state, reason, wait, process, executedBy, startedAt, startedBy, plan, wave, waves, nodesDone,
+            nodesTotal,
             versionStep, nodes, tasks
         case skippedNodes = "leftOut"
-        case sessions = "hands"
+        case sessions
         case waivers
         case manuallyDrained = "drainedByHand"
         case next, stoppedBy, terms, maintenance

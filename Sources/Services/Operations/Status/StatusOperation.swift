@@ -8,8 +8,10 @@ import Support
 package struct StatusOperation: Sendable {
     package struct Run {
         package let history: RunHistory
-        package let commands: SuggestedCommands
-        package let report: RunStatusReport
+        package private(set) var commands: SuggestedCommands
+        package var report: RunStatusReport
+        /// Nil if only the cluster has the run.
+        package var journal: String?
     }
 
     package enum Result {
@@ -55,7 +57,7 @@ package struct StatusOperation: Sendable {
                     await ManualDrainHistory.cordonedNodes(beside: journal.file)
                 )
                 report.maintenance = maintenance
-                return .run(Run(history: history, commands: commands, report: report))
+                return .run(Run(history: history, commands: commands, report: report, journal: journal.file))
             }
             whileWaiting(Run(history: history, commands: commands, report: RunStatusReport(history, commands)))
             try await context.time.sleep(until: context.time.now + Self.pollInterval)
@@ -75,5 +77,26 @@ package struct StatusOperation: Sendable {
         }
         let all = StateFolder.journalPaths(state: nil)
         return all.count == 1 ? all[0] : tryOrLog { try location.file() }
+    }
+}
+
+extension StatusOperation.Run {
+    /// - Parameter options: the options that lead to the cluster.
+    package init(_ run: RunInCluster, options: [String], at location: JournalLocation) throws {
+        let state = JournalLocation(stateFolder: location.stateFolder).arguments
+        let origin = SavedRunOptions(
+            options: ["--from-cluster"] + options + state,
+            rules: [],
+            clusterOptions: options + state
+        )
+        history = try run.history()
+        commands = SuggestedCommands(
+            locationOptions: location.arguments + options,
+            origin: origin,
+            folder: origin.folder
+        )
+        commands.journalOwner = run.user
+        report = RunStatusReport(history, commands)
+        report.executedBy = run.user
     }
 }

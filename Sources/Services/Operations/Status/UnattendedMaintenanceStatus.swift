@@ -45,11 +45,11 @@ package struct UnattendedMaintenanceStatus: Encodable {
                 at: "\(last.at)",
                 nodesDone: last.nodesDone,
                 nodesLeft: last.nodesLeft,
-                lastSuccess: record.lastSuccess?[last.maintenance].map { "\($0)" }
+                lastSuccess: record.lastSuccess[last.maintenance].map { "\($0)" }
             )
         }
-        problems = (record.open ?? [:]).compactMapValues(\.problem)
-        undeliveredNotices = record.notices?.count ?? 0
+        problems = record.open.compactMapValues(\.problem)
+        undeliveredNotices = record.notices.count
         pausedBy = record.pause?.who ?? files.pauseRequest
     }
 

@@ -1,3 +1,4 @@
+import Execution
 import Foundation
 import Support
 
@@ -30,7 +31,9 @@ package struct DeskFolder {
     func read() throws -> DeskRecord {
         guard FileManager.default.fileExists(atPath: recordFile) else { return DeskRecord() }
         do {
-            return try JSONDecoder().decode(DeskRecord.self, from: Data(contentsOf: URL(fileURLWithPath: recordFile)))
+            // Version 1 lacks only its number.
+            let json = try VersionedJSON.upgraded(Data(contentsOf: URL(fileURLWithPath: recordFile)), to: 2) { _ in }
+            return try JSONDecoder().decode(DeskRecord.self, from: json)
         } catch {
             DebugLog.dropped(error)
             throw UserError("\(recordFile): cannot be read: restore it, or delete it and deliver each stop again")

@@ -74,6 +74,7 @@ struct DeskRecord: Codable {
         }
     }
 
+    private var version = 2
     /// By the site's name and the ID of its cluster.
     private var sites: [String: Site] = [:]
     /// The ``StageSignal/sequence`` of the last delivery.
@@ -107,7 +108,7 @@ struct DeskRecord: Codable {
     mutating func confirmResumes(by status: RemoteSiteStatus) {
         let site = OrderRecipient(name: status.site, cluster: status.identity, serial: 0)
         for (digest, resume) in self[site].stops where resume.isUnconfirmed == true {
-            if status.hasAccepted(resume.action, digest: digest, serial: resume.serial) {
+            if status.lastReport.acceptedOrders.contains(digest) {
                 self[site].stops[digest]?.isUnconfirmed = nil
             }
         }
@@ -189,10 +190,9 @@ struct DeskRecord: Codable {
             let progress = status.stagedOrders?.first(where: { $0.order == digest })
         else { return }
         order.hasBegun = progress.hasBegun
-        // An agent of release 1.1 does not tell which signal it has, so only the time of its report can.
-        let answered =
-            status.lastReport.isOfOlderAgent ? status.lastReportAt + (.zero - status.silentAfter) : progress.lastSignal
-        if let answered, !progress.hasBegun, answered > order.lastPermission ?? answered { order.lastPermission = nil }
+        if let answered = progress.lastSignal, !progress.hasBegun, answered > order.lastPermission ?? answered {
+            order.lastPermission = nil
+        }
         self[site].orders[digest] = order
     }
 

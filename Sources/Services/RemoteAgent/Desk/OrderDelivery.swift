@@ -48,7 +48,7 @@ package struct OrderDelivery {
         return receipts
     }
 
-    /// An order of an earlier release names only the ID of its cluster, which cloned clusters share.
+    /// An order made with `--cluster-id` names only the ID of its cluster, which cloned clusters share.
     private func recipients(among all: [RemoteSiteStatus]) throws -> [OrderRecipient] {
         let order = file.order
         if let sites = order.sites { return sites }
@@ -91,8 +91,7 @@ package struct OrderDelivery {
         try postpone(postponements)
         var decision = decide(refusals, isDryRun: isDryRun)
         save()
-        // Release 1.1 needed no record, so its orders still start without one.
-        if let recordProblem, deskKey != nil {
+        if let recordProblem {
             decision = decide(refusals, isDryRun: isDryRun, problem: "\(recordProblem)")
         }
         put(holds + decision.signals)
@@ -132,7 +131,7 @@ package struct OrderDelivery {
         }
     }
 
-    /// Release 1.1, another account or a person may have put a stop into the folder.
+    /// Another account or a person may have put a stop into the folder.
     private mutating func rememberStopsInFolder(of site: OrderRecipient) async {
         for text in folders.orders(at: site.name) where record[site].stops[text.digest] == nil {
             guard

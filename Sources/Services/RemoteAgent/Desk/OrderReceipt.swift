@@ -19,7 +19,7 @@ package struct OrderReceipt {
         self.site = site.name
         let reported = status?.refusals.first { $0.order == file.fileName(at: site.name) }?.reason
         if let status, status.identity == site.cluster,
-            status.hasAccepted(file.order.action, digest: file.digest(at: site.name), serial: site.serial)
+            status.lastReport.acceptedOrders.contains(file.digest(at: site.name))
         {
             // A failure in a report with a lower serial number was a refusal before the site accepted the order.
             let failure = status.failuresByFile[file.fileName(at: site.name)]
@@ -28,18 +28,5 @@ package struct OrderReceipt {
         } else {
             state = refusal.map(State.wouldBeRefused) ?? reported.map(State.refused) ?? .written
         }
-    }
-}
-
-extension RemoteSiteStatus {
-    /// True if the site's reports show that it has accepted an order without stages.
-    func hasAccepted(_ action: WorkOrder.Action, digest: String, serial: Int) -> Bool {
-        if let accepted = lastReport.acceptedOrders { return accepted.contains(digest) }
-        // An agent of release 1.1 tells only the serial number of its last order. It may have refused this order, and
-        // accepted a later one.
-        let name = WorkOrderFile.fileStem(of: action, digest: digest)
-        let wasRefused = failuresByFile.contains { $0.key.hasPrefix(name) && $0.value.serial < serial }
-        return (self.serial == serial || self.serial > serial && !wasRefused)
-            && !(action.stopsRun && lastReport.run?.state == "running")
     }
 }

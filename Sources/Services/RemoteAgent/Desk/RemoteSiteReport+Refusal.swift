@@ -1,16 +1,23 @@
-import ClusterModel
+package import ClusterModel
 import Execution
 import Operations
 package import Planning
 import Support
 
 extension RemoteSiteReport {
+    /// An agent that reports no rules takes nothing but a `renew` for its site alone.
+    package func refusalOfOlderAgent(_ order: WorkOrder) -> LocalizableMessage? {
+        guard rules == nil, order.apiVersion != "evenkeel/v1" || order.action != .renew else { return nil }
+        return "its agent is too old for this order: first send it an order of its own with --action renew"
+    }
+
     /// Returns why the site of this report would refuse an order. Nil if the report shows no reason.
     ///
     /// - Parameters:
     ///   - order: the part of the order that the site sees.
     ///   - keys: the fingerprints of the keys whose signatures match the order's text.
     func refusal(of order: WorkOrder, signedWith keys: Set<String>, now: Instant) -> LocalizableMessage? {
+        if let refusal = refusalOfOlderAgent(order) { return refusal }
         if keys.isEmpty { return "no signature matches its text: make it again, and sign it" }
         if let rules, rules.signerCount(of: keys) < rules.approvals {
             return "\(rules.signerCount(of: keys)) of \(rules.approvals) people have signed it who may sign there"

@@ -8,22 +8,23 @@ import Support
 ///
 /// The desk renders the pages itself, from the figures. So no text of a site can become markup or a formula.
 package struct MonthlySiteReport: Codable {
-    private struct Pages: Codable {
-        var customer: String
-        var withAppendix: String
-        var evidence: String
+    /// The evidence of a month whose figures lack it, as the site has rendered it.
+    private struct RenderedEvidence: Codable {
+        /// By language.
+        var pages: [String: String]
+        var table: String
     }
 
+    static let version = 3
+
+    private var version = Self.version
     private var site: String
     private var month: String
     package private(set) var at: Instant
     /// False if the month had not ended.
     package private(set) var isComplete: Bool
-    /// Nil from release 1.1.
-    private var figures: AvailabilityReport?
-    /// By language. A desk of release 1.1 needs the pages and the table as the site has rendered them.
-    private var pages: [String: Pages] = [:]
-    private var evidenceTable: String
+    private var figures: AvailabilityReport
+    private var renderedEvidence: RenderedEvidence?
 
     private static let maxBytes = 1 << 30
     private static let fileSuffix = ".report"
@@ -39,18 +40,7 @@ package struct MonthlySiteReport: Codable {
 
     init(_ evidence: AvailabilityReport, of site: String, in period: ReportPeriod, at now: Instant) {
         (self.site, month, at, isComplete) = (site, period.name, now, now >= period.interval.end)
-        (figures, evidenceTable) = (evidence, CSVReportTable.evidence.render(evidence))
-        for language in ReportLanguage.allCases { pages[language.rawValue] = Self.pages(of: evidence, in: language) }
-    }
-
-    private static func pages(of evidence: AvailabilityReport, in language: ReportLanguage) -> Pages {
-        var report = evidence
-        report.evidence = nil
-        return Pages(
-            customer: HTMLReportPage.render(report, language: language, hasAppendix: false),
-            withAppendix: HTMLReportPage.render(report, language: language, hasAppendix: true),
-            evidence: HTMLReportPage.render(evidence, language: language, hasAppendix: true)
-        )
+        figures = evidence
     }
 
     package init(of site: String, month: String, in folder: String, keys: SiteKeys) async throws {
@@ -64,7 +54,10 @@ package struct MonthlySiteReport: Codable {
         guard try await keys.believesMonth(data, of: site) else {
             throw UserError(await keys.refusal(of: text, at: path, site: site))
         }
-        do { self = try text.readUntrusted(Self.self) } catch { throw UserError("\(path) \(error): fetch it again") }
+        do { self = try StoredSiteReports.month(in: text) } catch {
+            DebugLog.dropped(error)
+            throw UserError("\(path) is not a complete order or report of Evenkeel: fetch it again")
+        }
         guard self.site == site, self.month == month else {
             throw UserError("\(path) is the report of \(self.site) for \(self.month): fetch the right file")
         }
@@ -72,24 +65,25 @@ package struct MonthlySiteReport: Codable {
 
     /// Writes the files into the site's subfolder, and returns the path of the customer's report.
     package func write(to folder: String, language: ReportLanguage) throws -> String {
-        let pages = try figures.map { Self.pages(of: $0, in: language) } ?? pagesOfRelease11(in: language)
+        var report = figures
+        report.evidence = nil
         let stem = "\(try RemoteSiteReportFolder.subfolder(of: site, in: folder))/\(month)"
         let files = [
-            ".html": pages.customer, "-with-appendix.html": pages.withAppendix, "-evidence.html": pages.evidence,
-            "-evidence.csv": figures.map { CSVReportTable.evidence.render($0) } ?? CSVText.rewriting(evidenceTable),
+            ".html": Document(report, language: language, hasAppendix: false).html,
+            "-with-appendix.html": Document(report, language: language).html,
+            "-evidence.html": try evidencePage(in: language),
+            "-evidence.csv": renderedEvidence.map { CSVText.rewriting($0.table) }
+                ?? CSVReportTable.evidence.render(figures),
         ]
         for (suffix, text) in files { try AtomicFile.write(Data(text.utf8), to: stem + suffix) }
         return stem + ".html"
     }
 
-    /// Release 1.1 has the figures inside one of its pages, but the evidence only as a page and a table.
-    private func pagesOfRelease11(in language: ReportLanguage) throws -> Pages {
-        guard let sent = pages[language.rawValue], let json = RenderedPageReader.figures(in: sent.withAppendix),
-            let report = tryOrLog({ try SignedDocument(payload: json).readUntrusted(AvailabilityReport.self) }),
-            let evidence = RenderedPageReader.evidencePage(sent.evidence, of: report, in: language)
+    private func evidencePage(in language: ReportLanguage) throws -> String {
+        guard let renderedEvidence else { return Document(figures, language: language).html }
+        guard let sent = renderedEvidence.pages[language.rawValue],
+            let page = RenderedPageReader.evidencePage(sent, of: figures, in: language)
         else { throw UserError("\(Self.fileName(of: month)) has pages that Evenkeel has not written: fetch it again") }
-        var pages = Self.pages(of: report, in: language)
-        pages.evidence = evidence
-        return pages
+        return page
     }
 }

@@ -4,6 +4,7 @@ import Config
 import Foundation
 import Operations
 import Reporting
+import Rollout
 import Support
 
 /// Reports the site's months. That reads all their records, so it is done rarely, and when something has changed.

@@ -42,7 +42,7 @@ struct SiteFacts: Hashable, Sendable, Codable {
                 target: objective.availability,
                 availability: result?.outcome.availability,
                 met: result?.outcome.met,
-                hasData: result?.felt.coverage ?? 0 > 0
+                hasData: result?.coverage ?? 0 > 0
             )
         }
     }

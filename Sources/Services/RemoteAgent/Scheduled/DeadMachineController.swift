@@ -9,8 +9,7 @@ package import Support
 /// Handles only a limited number of nodes per 24 hours. Never removes a majority of the pods of a quorum workload, such
 /// as etcd.
 package struct DeadMachineController: Sendable {
-    /// The controller's state that survives a restart of the process or its pod. Older Evenkeel versions wrote only the
-    /// JSON keys `freed` and `told`.
+    /// The controller's state that survives a restart of the process or its pod.
     private struct PersistedState: Codable {
         struct EvacuatedNode: Codable {
             var node: String
@@ -27,7 +26,7 @@ package struct DeadMachineController: Sendable {
         var released: [EvacuatedNode] = []
         /// The last notification text for each node. It prevents queueing the same notification twice.
         var lastNotices: [String: String] = [:]
-        /// The notifications that are not yet delivered to all of their hooks (webhooks or commands).
+        /// The notifications that are not yet delivered to all of their hooks (webhooks or commands). Nil for none.
         var notices: [PendingHookNotification]?
 
         private enum CodingKeys: String, CodingKey {

@@ -15,23 +15,23 @@ extension MaintenanceScheduler {
     /// True if the scheduled maintenance may start now. It must be due, the settings must be readable, and the retry
     /// delay after its last failure must have passed.
     func mayStart(_ entry: ScheduledMaintenance) -> Bool {
-        isDue(entry) && !areEntriesStale && record.open?[entry.name]?.retry.allowsRetry(at: time.now) == true
+        isDue(entry) && !areEntriesStale && record.open[entry.name]?.retry.allowsRetry(at: time.now) == true
     }
 
     /// Plans the scheduled maintenance, and runs the plan if it has any nodes.
     ///
     /// - Parameter waiting: a stopped run. It is aborted and replaced only if the new plan has nodes.
     mutating func start(_ entry: ScheduledMaintenance, inPlaceOf waiting: UnattendedRunSummary?) async throws {
-        guard let window = record.open?[entry.name] else { return }
+        guard let window = record.open[entry.name] else { return }
         if window.isWorkDone { return try await checkDoneNodes(of: entry, window) }
-        let finishedNodes = Set(record.maintainedNodes?[entry.name] ?? [])
+        let finishedNodes = Set(record.maintainedNodes[entry.name] ?? [])
         let plan = try await actions.plan(entry, excluding: finishedNodes.union(window.skippedNodes).sorted())
         // Decide whether to start over with all nodes, because those finished in an earlier window might need
         // maintenance again.
         let startsOver =
             !finishedNodes.isSubset(of: window.nodesDone) && (plan.usesNeededScript || window.nodesDone.isEmpty)
         if plan.nodes.isEmpty, startsOver {
-            return record.maintainedNodes.set(window.nodesDone.sorted(), for: entry.name)
+            return record.maintainedNodes[entry.name] = window.nodesDone.sorted()
         }
         if plan.isUnknown, window.nodesDone.isEmpty {
             throw UserError(plan.blockingFindings.joined(separator: "; ").description)
@@ -56,10 +56,10 @@ extension MaintenanceScheduler {
         // Check again that the run may start. During planning, the user might have changed the settings or requested a
         // pause, or the maintenance window might have closed.
         guard try await refreshState() == waiting, entries.contains(where: entry.isSame), mayStart(entry),
-            record.open?[entry.name]?.closing == window.closing, record.pause == nil
+            record.open[entry.name]?.closing == window.closing, record.pause == nil
         else { return }
         if let waiting { try await discard(waiting, as: "\(entry.name) is due") }
-        record.open?[entry.name]?.hasMoreParts = plan.hasMoreParts || startsOver && plan.usesNeededScript
+        record.open[entry.name]?.hasMoreParts = plan.hasMoreParts || startsOver && plan.usesNeededScript
         try await superviseRun(entry) { [actions] in try await actions.run(entry) }
     }
 
@@ -68,7 +68,7 @@ extension MaintenanceScheduler {
         repeatedBy plan: MaintenancePlanSummary,
         of entry: ScheduledMaintenance
     ) async throws -> AbortedPatch? {
-        let patches = (record.abortedPatches ?? [:]).values.filter { $0.playbookDigest == plan.playbookDigest }
+        let patches = record.abortedPatches.values.filter { $0.playbookDigest == plan.playbookDigest }
         let pending = patches.contains { $0.updates != nil } ? try await actions.pendingUpdates(of: entry) : nil
         return patches.filter { $0.isRepeated(by: pending) }.max { $0.run < $1.run }
     }
@@ -76,18 +76,18 @@ extension MaintenanceScheduler {
     private mutating func recordPlan(_ plan: MaintenancePlanSummary, of name: String) {
         let obstacles = plan.blockingFindings.prefix(Self.maxReportedBlockers)
         for obstacle in obstacles { notifyBlocked(obstacle, of: name) }
-        record.open?[name]?.problem = nil
-        record.open?[name]?.hasNeededScript = plan.usesNeededScript
-        record.open?[name]?.obstacles = obstacles.map(\.truncatedForRecord)
-        record.open?[name]?.nodesLeft.formUnion(plan.nodes + plan.blockedNodes)
-        record.open?[name]?.nodesLeft.subtract(plan.upToDate)
+        record.open[name]?.problem = nil
+        record.open[name]?.hasNeededScript = plan.usesNeededScript
+        record.open[name]?.obstacles = obstacles.map(\.truncatedForRecord)
+        record.open[name]?.nodesLeft.formUnion(plan.nodes + plan.blockedNodes)
+        record.open[name]?.nodesLeft.subtract(plan.upToDate)
     }
 
     /// Records that this scheduled maintenance has no more nodes to plan in the current maintenance window.
     mutating func finishWork(of name: String) {
-        guard let window = record.open?[name] else { return }
-        record.open?[name]?.isWorkDone = true
-        record.maintainedNodes?[name] = nil
+        guard let window = record.open[name] else { return }
+        record.open[name]?.isWorkDone = true
+        record.maintainedNodes[name] = nil
         if !window.hasNeededScript || window.nodesDone.isEmpty { endWindow(ofFinished: name) }
     }
 
@@ -109,7 +109,7 @@ extension MaintenanceScheduler {
                 Self.maxReportedBlockers
             )
         for text in texts { notifyBlocked(text, of: name) }
-        record.open?[name]?.skipReasons += texts
-        record.open?[name]?.nodesLeft.formUnion(nodes.map(\.node))
+        record.open[name]?.skipReasons += texts
+        record.open[name]?.nodesLeft.formUnion(nodes.map(\.node))
     }
 }

@@ -21,7 +21,7 @@ extension MaintenanceScheduler {
         if let pause = record.pause, run?.id != pause.run || run?.sessionCount != pause.sessionCount {
             record.pause = nil
         }
-        guard let who = actions.pauseRequest, run?.state != .running else { return }
+        guard let who = actions.pauseRequest, run?.state.isActive != true else { return }
         if let run {
             record.pause = UnattendedMaintenanceState.PendingPauseRequest(
                 run: run.id,
@@ -30,7 +30,7 @@ extension MaintenanceScheduler {
             )
         } else {
             // There is no run to pause, so skip the maintenance until its next window.
-            for entry in entries where isDue(entry) && record.open?[entry.name]?.isWorkDone == false {
+            for entry in entries where isDue(entry) && record.open[entry.name]?.isWorkDone == false {
                 endWindow(of: entry.name, .skipped, "it was paused by \(who)")
             }
         }
@@ -39,7 +39,7 @@ extension MaintenanceScheduler {
     }
 
     mutating func handle(_ run: UnattendedRunSummary) async throws -> UnfinishedRunDecision {
-        guard case .stopped(var stop) = run.state else {
+        guard var stop = run.stopCause else {
             try await stopIfUnwanted(run)
             return blockDueEntries(because: "another run is at work: \(run.id)")
         }
@@ -66,7 +66,7 @@ extension MaintenanceScheduler {
         }
         if !run.cordonedNodes.isEmpty { return try await finishNodesOutOfService(of: run, stop, name, entry) }
         guard isCurrent == false else { return .mayBeReplaced }
-        record.maintainedNodes?[name] = nil
+        record.maintainedNodes[name] = nil
         return try await tryDiscard(run, as: "its entry has changed or is gone")
     }
 
@@ -90,7 +90,7 @@ extension MaintenanceScheduler {
     /// maintenance window. But if the end of a window stopped the run, it waits for the next window.
     private mutating func finishNodesOutOfService(
         of run: UnattendedRunSummary,
-        _ stop: UnattendedRunSummary.StopCause,
+        _ stop: RunStopCause,
         _ name: String,
         _ entry: ScheduledMaintenance?
     ) async throws -> UnfinishedRunDecision {
@@ -129,7 +129,7 @@ extension MaintenanceScheduler {
         // Remove the run from the window's saved state before the abort. Otherwise the scheduler would think that a
         // user aborted the run, and would skip the window.
         if !run.isAborting {
-            record.open?[name]?.run = nil
+            record.open[name]?.run = nil
             record.replacedRun = run.id
         }
         try await actions.save(record)
@@ -142,7 +142,7 @@ extension MaintenanceScheduler {
 
     private mutating func waitForPerson(
         _ run: UnattendedRunSummary,
-        _ stop: UnattendedRunSummary.StopCause
+        _ stop: RunStopCause
     ) -> UnfinishedRunDecision {
         let reason = record.pause.map { "it was paused by \($0.who)" } ?? run.reason
         let option = run.isOnlyInCluster ? " --from-cluster" : ""
@@ -162,8 +162,8 @@ extension MaintenanceScheduler {
     @discardableResult
     mutating func blockDueEntries(because text: LocalizableMessage, isPause: Bool = false) -> UnfinishedRunDecision {
         for entry in entries where isDue(entry) {
-            record.open?[entry.name]?.problem = text
-            record.open?[entry.name]?.isPaused = isPause
+            record.open[entry.name]?.problem = text
+            record.open[entry.name]?.isPaused = isPause
         }
         return .blocksNewRuns
     }
@@ -173,7 +173,7 @@ extension MaintenanceScheduler {
         let known = record.lastRun?.id == run?.id ? record.lastRun : nil
         record.lastRun = run.map(UnattendedMaintenanceState.LastSeenProgress.init)
         record.mayHaveNodesOut = run.flatMap {
-            $0.state == .running || !$0.isOver && !$0.cordonedNodes.isEmpty ? true : nil
+            $0.state.isActive || !$0.isOver && !$0.cordonedNodes.isEmpty ? true : nil
         }
         guard let run, record.lastRun != known else { return }
         if run.isOver || known.map({ $0.sessionCount != run.sessionCount }) == true { record.wasRunning = nil }
@@ -181,20 +181,21 @@ extension MaintenanceScheduler {
         updateAbortedPatches(after: run)
         guard let name = run.startSettings?.maintenance else { return }
         let done = Set(run.doneNodes).subtracting(known?.doneNodes ?? [])
-        record.maintainedNodes.set(done.union(record.maintainedNodes?[name] ?? []).sorted(), for: name)
-        guard let window = record.open?[name] else { return }
-        record.open?[name]?.nodesDone.formUnion(done)
-        record.open?[name]?.nodesLeft.formUnion(run.isOver ? [] : run.otherNodes)
-        record.open?[name]?.nodesLeft.subtract(run.doneNodes)
+        record.maintainedNodes[name] = done.union(record.maintainedNodes[name] ?? []).sorted()
+        guard let window = record.open[name] else { return }
+        record.open[name]?.nodesDone.formUnion(done)
+        record.open[name]?.nodesLeft.formUnion(run.isOver ? [] : run.otherNodes)
+        record.open[name]?.nodesLeft.subtract(run.doneNodes)
         switch run.state {
         case .finished:
-            record.open?[name]?.skippedNodes.formUnion(run.otherNodes)
-            record.open?[name]?.nodesLeft.subtract(run.otherNodes)
+            record.open[name]?.skippedNodes.formUnion(run.otherNodes)
+            record.open[name]?.nodesLeft.subtract(run.otherNodes)
             recordSkippedNodes(run.skippedNodes.map { ($0.key, $0.value) }, of: name)
             if !window.hasMoreParts { finishWork(of: name) }
         case .aborted where window.run == run.id || known == nil: endWindow(of: name, .skipped, "\(run.id) was aborted")
-        case .stopped(.failure): endWindow(of: name, .failed, "\(run.id) has halted: \(run.reason)", isFinal: true)
-        case .aborted, .running, .stopped: break
+        case _ where run.stopCause == .failure:
+            endWindow(of: name, .failed, "\(run.id) has halted: \(run.reason)", isFinal: true)
+        default: break
         }
     }
 
@@ -202,14 +203,14 @@ extension MaintenanceScheduler {
         let name = run.startSettings?.maintenance
         if run.state == .aborted {
             if let name, run.id != record.replacedRun, let patch = AbortedPatch(run) {
-                record.abortedPatches.set(patch, for: name)
+                record.abortedPatches[name] = patch
             }
             return
         }
         if !run.isAborting { record.replacedRun = nil }
         guard run.state == .finished, !run.doneNodes.isEmpty else { return }
         // A person who runs the playbook by hand has decided that the patch is good.
-        record.abortedPatches = record.abortedPatches?.filter {
+        record.abortedPatches = record.abortedPatches.filter {
             name == nil ? $0.value.playbookDigest != run.playbookDigest : $0.key != name
         }
     }

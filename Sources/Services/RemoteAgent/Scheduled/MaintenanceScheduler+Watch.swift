@@ -23,7 +23,7 @@ extension MaintenanceScheduler {
         let before = record.lastRun
         record.mayHaveNodesOut = true
         blockDueEntries(because: "the window has closed while another run was at work")
-        if let entry { record.open?[entry.name]?.problem = nil }
+        if let entry { record.open[entry.name]?.problem = nil }
         await saveAndDeliver()
         var failure: (any Error)?
         var wasStopped = false
@@ -35,15 +35,15 @@ extension MaintenanceScheduler {
             if wasStopped || actions.pauseRequest != nil { return }
             throw failure ?? UserError("the run has not begun")
         }
-        guard let name = entry?.name, let window = record.open?[name] else { return }
-        if !run.isOver { record.open?[name]?.run = run.id }
+        guard let name = entry?.name, let window = record.open[name] else { return }
+        if !run.isOver { record.open[name]?.run = run.id }
         let now = time.now
-        switch run.state {
-        case .stopped(.crash): record.open?[name]?.retry.postpone(from: now, retriesFirstFailureAtOnce: true)
+        switch run.stopCause {
+        case .crash: record.open[name]?.retry.postpone(from: now, retriesFirstFailureAtOnce: true)
         // The run has stopped because no more work fits into the maintenance window. Record the window's result.
-        case .stopped(.window):
+        case .window:
             endWindow(of: name, .failed, "\(run.id): \(run.reason)", notifies: window.nodesDone.isEmpty)
-        default: record.open?[name]?.retry = nil
+        default: record.open[name]?.retry = nil
         }
     }
 

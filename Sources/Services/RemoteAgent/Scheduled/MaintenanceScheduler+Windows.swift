@@ -11,13 +11,13 @@ extension MaintenanceScheduler {
 
     /// True if the scheduled maintenance is not paused, and its maintenance window is open and has no result yet.
     func isDue(_ entry: ScheduledMaintenance) -> Bool {
-        openEntries.contains(entry.name) && record.open?[entry.name] != nil && !entry.entry.isPaused
+        openEntries.contains(entry.name) && record.open[entry.name] != nil && !entry.entry.isPaused
     }
 
     /// Restores the names and windows of the scheduled maintenances from the saved state. This is the fallback until
     /// the settings can be read.
     func maintenancesFromSavedState() -> [ScheduledMaintenance] {
-        (record.windows ?? [:]).sorted { $0.key < $1.key }.compactMap { name, windows in
+        record.windows.sorted { $0.key < $1.key }.compactMap { name, windows in
             var entry = ScheduledMaintenanceSettings(name: name, playbook: "")
             entry.windows = windows.compactMap { MaintenanceWindowSettings($0) }
             return tryOrLog { try ScheduledMaintenance(entry, at: time.now) }
@@ -27,11 +27,11 @@ extension MaintenanceScheduler {
     /// Records a result for each maintenance window that has closed, and records the windows that have opened.
     mutating func updateWindows() {
         let now = time.now
-        for name in (record.windows ?? [:]).keys.sorted() where !entries.contains(where: { $0.name == name }) {
+        for name in record.windows.keys.sorted() where !entries.contains(where: { $0.name == name }) {
             endWindow(of: name, .skipped, "its entry was removed or revoked")
-            record.windows?[name] = nil
-            record.accountedUntil?[name] = nil
-            record.maintainedNodes?[name] = nil
+            record.windows[name] = nil
+            record.accountedUntil[name] = nil
+            record.maintainedNodes[name] = nil
             record.sentNotifications[name] = nil
         }
         (openEntries, nextOpening) = ([], nil)
@@ -40,15 +40,15 @@ extension MaintenanceScheduler {
             applyWindowChanges(of: entry, closing: closing, at: now)
             // End the maintenance window if its closing time has passed or changed. For a 24/7 window, that time
             // changes daily. Such a window therefore gets one result per day.
-            if let open = record.open?[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
+            if let open = record.open[entry.name], open.closing <= now || closing ?? open.closing != open.closing {
                 closeWindow(of: entry.name)
             }
             if let next = endMissedWindows(of: entry, at: now) { nextOpening = min(nextOpening ?? next, next) }
             if let closing {
                 openWindow(of: entry, until: closing, at: now)
             } else {
-                record.open?[entry.name]?.problem = "its windows were changed, or the clock was set back"
-                record.open?[entry.name]?.isPaused = true
+                record.open[entry.name]?.problem = "its windows were changed, or the clock was set back"
+                record.open[entry.name]?.isPaused = true
             }
         }
     }
@@ -57,26 +57,26 @@ extension MaintenanceScheduler {
     /// settings, only its closing time changes.
     private mutating func applyWindowChanges(of entry: ScheduledMaintenance, closing: Instant?, at now: Instant) {
         let windows = entry.entry.windows.map(\.text)
-        guard record.windows?[entry.name] != windows else { return }
-        record.windows.set(windows, for: entry.name)
-        record.accountedUntil.set(now, for: entry.name)
-        if let closing, let open = record.open?[entry.name], open.closing > now {
-            record.open?[entry.name]?.closing = closing
+        guard record.windows[entry.name] != windows else { return }
+        record.windows[entry.name] = windows
+        record.accountedUntil[entry.name] = now
+        if let closing, let open = record.open[entry.name], open.closing > now {
+            record.open[entry.name]?.closing = closing
         }
     }
 
     private mutating func openWindow(of entry: ScheduledMaintenance, until closing: Instant, at now: Instant) {
         let name = entry.name
-        if record.open?[name] == nil {
+        if record.open[name] == nil {
             if record.done[name] == closing { return }
-            record.open.set(UnattendedMaintenanceState.CurrentWindowProgress(closing: closing), for: name)
+            record.open[name] = UnattendedMaintenanceState.CurrentWindowProgress(closing: closing)
             // Forget which notifications were sent, so that a lasting problem is reported again in each maintenance
             // window.
             record.sentNotifications[name] = nil
         }
         openEntries.insert(name)
-        record.open?[name]?.isPaused = entry.entry.isPaused
-        if entry.entry.isPaused { record.open?[name]?.problem = "its entry has `paused: true`" }
+        record.open[name]?.isPaused = entry.entry.isPaused
+        if entry.entry.isPaused { record.open[name]?.problem = "its entry has `paused: true`" }
         if let day = entry.skippedDay(at: now) { endWindow(of: name, .skipped, "\(day) is in `skip`") }
     }
 
@@ -88,7 +88,7 @@ extension MaintenanceScheduler {
         // The clock might have been set back, so never start the search in the future. The clock might also have jumped
         // forward from 1970, so look back at most `lookback`.
         var cursor = max(
-            min(record.accountedUntil?[entry.name] ?? now, now),
+            min(record.accountedUntil[entry.name] ?? now, now),
             now + (.zero - ScheduledMaintenance.lookback)
         )
         var missed: [(opening: Instant, closing: Instant)] = []
@@ -101,7 +101,7 @@ extension MaintenanceScheduler {
             }
             (cursor, next) = (opening, entry.schedule.nextOpening(after: opening))
         }
-        record.accountedUntil.set(cursor, for: entry.name)
+        record.accountedUntil[entry.name] = cursor
         for (opening, closing) in missed.suffix(Self.maxOutcomes) {
             let isSkipped = entry.entry.isPaused || entry.skippedDay(at: opening) != nil
             let text: LocalizableMessage =
@@ -116,7 +116,7 @@ extension MaintenanceScheduler {
     }
 
     private mutating func closeWindow(of name: String) {
-        guard let window = record.open?[name] else { return }
+        guard let window = record.open[name] else { return }
         if window.isWorkDone { return endWindow(ofFinished: name) }
         let text = window.problem ?? "the window has closed before the work was done"
         let notifies = !window.isPaused && window.nodesDone.isEmpty && record.sentNotifications[name] == nil
@@ -125,15 +125,15 @@ extension MaintenanceScheduler {
 
     /// Records the result of a maintenance window after the scheduler has maintained all nodes that it could.
     mutating func endWindow(ofFinished name: String) {
-        guard let window = record.open?[name] else { return }
+        guard let window = record.open[name] else { return }
         let done: LocalizableMessage = "\(window.nodesDone.count, "node") done"
         let obstacles = window.skipReasons + window.obstacles
         if let first = obstacles.first {
             let more: LocalizableMessage = obstacles.count > 1 ? " (and \(obstacles.count - 1) more)" : ""
             return endWindow(of: name, .failed, "\(done); \(first)\(more)")
         }
-        record.open?[name]?.nodesLeft = []
-        record.abortedPatches?[name] = nil
+        record.open[name]?.nodesLeft = []
+        record.abortedPatches[name] = nil
         if window.nodesDone.isEmpty { return endWindow(of: name, .nothingNeeded, "all nodes are up to date") }
         endWindow(of: name, .done, done)
     }
@@ -151,7 +151,7 @@ extension MaintenanceScheduler {
         notifies: Bool = false,
         isFinal: Bool = false
     ) {
-        guard let window = record.open?.removeValue(forKey: name) else { return }
+        guard let window = record.open.removeValue(forKey: name) else { return }
         let isPartly = !isFinal && !result.isSuccess && !window.nodesDone.isEmpty
         record.done[name] = window.closing
         if notifies { notifyBlocked(text, of: name) }
@@ -170,18 +170,10 @@ extension MaintenanceScheduler {
 
     private mutating func add(_ outcome: MaintenanceWindowOutcome) {
         let name = outcome.maintenance
-        record.outcomes = Array(((record.outcomes ?? []) + [outcome]).suffix(Self.maxOutcomes))
-        if outcome.result.isSuccess { record.lastSuccess.set(outcome.at, for: name) }
+        record.outcomes = Array((record.outcomes + [outcome]).suffix(Self.maxOutcomes))
+        if outcome.result.isSuccess { record.lastSuccess[name] = outcome.at }
         let event = HookSettings.Trigger.windowEnded.rawValue
         let text = "\(name): the window has ended, \(outcome.result.text): \(outcome.text)"
         post(PendingHookNotification(event: event, at: outcome.at, text: text, maintenance: name, outcome: outcome))
-    }
-}
-
-extension Optional {
-    /// Sets a value, and creates the dictionary if it is nil. State saved by older versions lacks some dictionaries.
-    mutating func set<Value>(_ value: Value, for name: String) where Wrapped == [String: Value] {
-        if self == nil { self = [:] }
-        self?[name] = value
     }
 }

@@ -59,7 +59,7 @@ package struct MaintenanceScheduler: Sendable {
             }
             await saveAndDeliver()
             if hasActed { continue }
-            let windows = record.open?.values.flatMap { [$0.closing, $0.retry?.notBefore] } ?? []
+            let windows = record.open.values.flatMap { [$0.closing, $0.retry?.notBefore] }
             let moments = (windows + [nextOpening, record.retry?.notBefore]).compactMap(\.self)
             return moments.filter { $0 > start }.min() ?? start + .seconds(86_400)
         }
@@ -90,11 +90,11 @@ package struct MaintenanceScheduler: Sendable {
         let due = entries.first(where: isDue)
         if let run = unfinishedRun, run.startSettings?.maintenance != nil || due != nil {
             if let requestForPerson { return CommandError(requestForPerson.description, code: .halted) }
-            let reason = run.state == .running ? "it is still at work" : "\(run.reason)\(run.outOfServiceSuffix)"
+            let reason = run.state.isActive ? "it is still at work" : "\(run.reason)\(run.outOfServiceSuffix)"
             return CommandError("\(run.id) is not finished: \(reason)", code: .incomplete)
         }
         if let due {
-            let problem = record.open?[due.name]?.problem?.description ?? "its last try has failed"
+            let problem = record.open[due.name]?.problem?.description ?? "its last try has failed"
             return CommandError("\(due.name): waits before it tries again: \(problem)")
         }
         let left = record.lastOutcomes.filter { outcome in
@@ -103,7 +103,7 @@ package struct MaintenanceScheduler: Sendable {
             else { return false }
             // An abort also gives the outcome `skipped`, but unlike a pause or a day in `skip`, it leaves work behind.
             return outcome.result.needsAttention
-                || outcome.result == .skipped && record.abortedPatches?[entry.name] != nil
+                || outcome.result == .skipped && record.abortedPatches[entry.name] != nil
         }
         if left.isEmpty { return nil }
         let lines = left.map { "\($0.maintenance): \($0.result.text): \($0.text)" }
@@ -143,7 +143,7 @@ package struct MaintenanceScheduler: Sendable {
             record.sentNotifications[Self.generalNoticeName] = nil
         }
         let run = last?.isOver == false && record.lastRun != record.discardedRun ? last : nil
-        if let run, let name = run.startSettings?.maintenance { record.open?[name]?.run = run.id }
+        if let run, let name = run.startSettings?.maintenance { record.open[name]?.run = run.id }
         (unfinishedRun, requestForPerson) = (run, nil)
         try await recordPauseRequest(of: run)
         return run
@@ -155,7 +155,7 @@ package struct MaintenanceScheduler: Sendable {
         if isLoaded { return }
         do {
             var stored = try await actions.loadRecord()
-            stored.notices = (stored.notices ?? []) + (record.notices ?? [])
+            stored.notices = stored.notices + record.notices
             (record, isLoaded) = (stored, true)
         } catch {
             try Task.checkCancellation()
@@ -208,7 +208,7 @@ package struct MaintenanceScheduler: Sendable {
         failure = "\(error)"
         recordStartFailure("\(error)", of: entry.name)
         let now = time.now
-        record.open?[entry.name]?.retry.postpone(from: now)
+        record.open[entry.name]?.retry.postpone(from: now)
     }
 
     /// Records a failure to finish or abort a run, and delays the retry. The retry happens even if no maintenance
@@ -227,7 +227,7 @@ package struct MaintenanceScheduler: Sendable {
 
     private mutating func recordStartFailure(_ text: LocalizableMessage, of name: String) {
         notifyBlocked("nothing could be started: \(text)", of: name, once: "failure")
-        record.open?[name]?.problem = text
+        record.open[name]?.problem = text
     }
 
     /// Sends a `blocked` notification to the hooks. The same text is sent only once per maintenance window.
@@ -243,7 +243,7 @@ package struct MaintenanceScheduler: Sendable {
     }
 
     mutating func post(_ notice: PendingHookNotification) {
-        var notices = record.notices ?? []
+        var notices = record.notices
         notices.post(notice, through: actions)
         record.notices = notices
     }
@@ -252,9 +252,10 @@ package struct MaintenanceScheduler: Sendable {
     /// notification might be sent twice, but is never lost.
     mutating func saveAndDeliver() async {
         await save()
-        guard var notices = record.notices else { return }
+        var notices = record.notices
+        if notices.isEmpty { return }
         await notices.deliver(through: actions)
-        record.notices = notices.isEmpty ? nil : notices
+        record.notices = notices
         await save()
     }
 

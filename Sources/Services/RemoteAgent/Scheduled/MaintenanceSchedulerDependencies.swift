@@ -99,9 +99,6 @@ package protocol MaintenanceSchedulerDependencies: HookNotificationSender {
     var clockShift: Duration { get }
 
     /// Returns a summary of the cluster's last run.
-    ///
-    /// Older Evenkeel versions did not record which maintenance started a run. In that case, the saved plans are
-    /// compared to find it.
     func lastRun() async throws -> UnattendedRunSummary?
     /// True if the run's playbook and inputs still match the current settings of the scheduled maintenance `entry`.
     func isCurrent(_ run: UnattendedRunSummary, for entry: ScheduledMaintenance) async throws -> Bool

@@ -55,8 +55,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
             return UnattendedMaintenanceState()
         }
         do {
-            return try JSONDecoder().decode(WithStoredMessages<UnattendedMaintenanceState>.self, from: Data(text.utf8))
-                .value
+            return try UnattendedMaintenanceState(stored: Data(text.utf8))
         } catch {
             DebugLog.dropped(error)
             log("\(files.record) is damaged, so the outcomes of earlier windows are lost")

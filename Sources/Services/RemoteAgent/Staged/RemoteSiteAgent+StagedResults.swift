@@ -21,7 +21,9 @@ extension RemoteSiteAgent {
                 let runs = try await maintenance.operations.runs(ofPlan: digest, withLater: true), let own = runs.first
             {
                 let later = runs.dropFirst().filter { $0.state == .finished && $0.plan.hasSameWork(as: own.plan) }
-                let finished = skipped.union(later.flatMap { $0.summary.doneNodes + $0.nodesThatNeededNothing })
+                let finished = skipped.union(
+                    later.flatMap { $0.summary.doneNodes + $0.timeline.nodes.filter(\.isDone).map(\.name) }
+                )
                 record.stagedOrders[index].record(RunStatusReport(own), finishedOtherwise: finished)
             } else if staged.progress.state == .running, record.work == nil {
                 record.stagedOrders[index].set(.failed, [record.failures?.last?.reason ?? "the run has stopped"])
@@ -89,13 +91,5 @@ extension Plan {
     /// People usually correct a playbook before they run it again, so only its name counts.
     fileprivate func hasSameWork(as other: Plan) -> Bool {
         playbook?.parsed?.name == other.playbook?.parsed?.name && request.targetVersion == other.request.targetVersion
-    }
-}
-
-extension RunHistory {
-    fileprivate var nodesThatNeededNothing: [String] {
-        events.compactMap { entry in
-            if case .skipped(let node, _, let code) = entry.event, code?.leavesNothingToDo == true { node } else { nil }
-        }
     }
 }

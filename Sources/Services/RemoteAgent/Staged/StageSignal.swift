@@ -23,11 +23,11 @@ struct StageSignal: Hashable, Sendable, Codable {
     var sentAt: Instant
     /// The time of the site's last report that the desk had. So the site can tell the age of this file by its own clock.
     var answers: Instant
-    /// Like `sentAt`, but it grows with each delivery, also if the desk's clock is set back. Nil from release 1.1.
+    /// Like `sentAt`, but it grows with each delivery, also if the desk's clock is set back. Nil in a signal without a desk key.
     var sequence: Instant?
     /// The digests of the earlier orders that must never start at this site.
     var replaces: [String]?
-    /// What the earlier stages have passed. Nil in the first stage, and if the desk or an earlier agent is too old to tell.
+    /// What the earlier stages have passed. Nil in the first stage, and if one of them has not told.
     var tested: ChangesByKind?
 
     static func fileName(for order: String) -> String { "run-\(order.prefix(10))\(fileSuffix)" }

@@ -34,7 +34,7 @@ struct StagedOrderProgress: Hashable, Sendable, Codable {
     /// The first nodes without which the run has ended, and which no signed order has skipped.
     var unfinishedNodes: [String]?
     /// The kinds of nodes and the package versions in the site's last plan. When the site is done, it has only those
-    /// that have passed there. It is nil in the report of an agent of release 1.1 or earlier.
+    /// that have passed there. Nil before the first plan.
     var changes: ChangesByKind?
 
     var needsPerson: Bool { [.blocked, .failed, .paused].contains(state) || state == .done && !reasons.isEmpty }

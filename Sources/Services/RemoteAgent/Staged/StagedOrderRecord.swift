@@ -27,9 +27,9 @@ struct StagedOrderRecord: Codable {
     var planDigest: String?
     /// A digest of the last plan that the desk has got.
     var sentPlan: String?
-    /// The nodes that were Ready when the order began. Nil if release 1.1 has begun it.
+    /// The nodes that were Ready when the order began. If nil, those are all except `problemsBefore.down`.
     private var readyNodes: Set<String>?
-    private var problemsBefore = ProblemsOfRelease11()
+    private var problemsBefore = ProblemsBefore()
     private var lastDegraded: Set<String> = []
     private var uptimeSeconds: Int
     private(set) var secondsSinceHealthCheck = 0
@@ -44,8 +44,8 @@ struct StagedOrderRecord: Codable {
     private var clock: Instant?
     private var clockSetAt: Instant?
 
-    /// Release 1.1 has stored what did not work before the run. It cannot read a record without this value.
-    private struct ProblemsOfRelease11: Codable {
+    /// The previous program requires this key if a self-update fails.
+    private struct ProblemsBefore: Codable {
         var down: Set<String> = []
         var degraded: Set<String> = []
     }
@@ -131,7 +131,6 @@ struct StagedOrderRecord: Codable {
     /// seen the site's clock since it was last set.
     func isSignalRecent(now: Instant, silentAfter: Duration) -> Bool {
         guard let signal else { return false }
-        if deskKey == nil, progress.stage == 1 { return true }
         if let clockSetAt, !(clockSetAt...max(clockSetAt, now)).contains(signal.answers) { return false }
         return isForGroup == nil && progress.stages == 1 || (.zero...silentAfter).contains(now.since(signal.answers))
     }
@@ -212,12 +211,6 @@ struct StagedOrderRecord: Codable {
 }
 
 extension PersistedAgentState {
-    /// The records of staged orders, in the sequence in which they arrived.
-    var stagedOrders: [StagedOrderRecord] {
-        get { staged ?? [] }
-        set { staged = newValue }
-    }
-
     /// Returns the index of the order's record, which is added if the order is new.
     mutating func track(_ order: WorkOrder, digest: String, uptime: Duration) -> Int {
         if let index = stagedOrders.firstIndex(where: { $0.progress.order == digest }) { return index }
@@ -237,8 +230,8 @@ extension PersistedAgentState {
 
     /// Returns `abort` or `pause` if such an order holds for this staged order.
     func stop(of staged: StagedOrderRecord) -> WorkOrder.Action? {
-        let named = stopsByOrder?[staged.progress.order]
-        if named == .abort || staged.serial <= cancelledSerial ?? serial { return .abort }
+        let named = stopsByOrder[staged.progress.order]
+        if named == .abort || staged.serial <= cancelledSerial { return .abort }
         return named == .pause || pausedSerial.map { staged.serial <= $0 } == true ? .pause : nil
     }
 

@@ -18,9 +18,9 @@ package struct StagedWork: Hashable, Sendable, Codable {
     package var waivers: [String] = []
     /// How long the sites of a stage must stay healthy before the next stage starts.
     package var waitSeconds: Int
-    /// Nil in orders of older releases, whose signers have allowed what is untested.
+    /// Nil allows what is untested. A signed order cannot be upgraded.
     package var untested: StagedOrderSettings.Untested?
-    /// The public key of the desk, which signs the permissions to start. Nil in older orders, where they are not signed.
+    /// The public key of the desk, which signs the permissions to start. If an order has none, they are not signed.
     package var deskKey: String?
 }
 

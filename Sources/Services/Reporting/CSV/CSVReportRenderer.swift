@@ -104,7 +104,7 @@ package enum CSVReportRenderer {
             self.init([
                 "from": objective.from, "to": objective.to, "seconds_down": "\(objective.counted.secondsSpent)",
                 "availability": number(objective.availability), "coverage": number(objective.coverage),
-                "availability_percent": objective.isMet == nil ? nil : percent(objective.availability),
+                "availability_percent": percent(objective.outcome.availability),
                 "downtime": durationText(objective.counted.secondsSpent),
                 "target_percent": percent(objective.target), "kept": kept,
                 "error_budget_left": durationText(objective.counted.secondsLeft),
@@ -133,8 +133,8 @@ package enum CSVReportRenderer {
                 run.reason?.description, run.unfinishedText.map(writer.write), run.skippedEntries.summaryText,
             ]
             self.init([
-                "from": run.startedAt, "to": run.endedAt ?? "", "state": run.stateLabel,
-                "nodes_done": "\(run.returned)",
+                "from": run.startedAt, "to": run.endedAt ?? "", "state": run.state.rawValue,
+                "nodes_done": "\(run.doneNodeCount)",
                 "nodes": "\(run.totalNodeCount)",
                 "reason": remarks.compactMap(\.self).joined(separator: "; "),
             ])

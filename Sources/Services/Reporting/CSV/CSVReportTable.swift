@@ -46,18 +46,15 @@ private struct CSVTableBuilder {
             ("objective", { $0.workload }), ("from", { time($0.from) }), ("to", { time($0.to) }),
             ("applies_to", { $0.appliesTo.rawValue }), ("maintenance_counted", { flag($0.plannedCounts) }),
             ("target_percent", { String(ReportNumberFormatter.percent($0.target).dropLast(2)) }),
-            ("result", { ReportText.verdictWord($0.outcomeByPods.met) }),
-            ("availability_percent", { percent($0.outcomeByPods.availability, target: $0.target) }),
+            ("result", { ReportText.verdictWord($0.outcome.met) }),
+            ("availability_percent", { percent($0.outcome.availability, target: $0.target) }),
             ("result_before_exclusions", { ReportText.verdictWord($0.measured.met) }),
             ("availability_percent_before_exclusions", { percent($0.measured.availability, target: $0.target) }),
-            ("seconds_down", { seconds($0.outcomeByPods.secondsSpent) }),
-            ("seconds_allowed", { seconds($0.outcomeByPods.secondsAllowed) }),
+            ("seconds_down", { seconds($0.outcome.secondsSpent) }),
+            ("seconds_allowed", { seconds($0.outcome.secondsAllowed) }),
             ("data_percent", { percent($0.coverage) }),
-            ("below_target", { list($0.outcomeByPods.belowTarget) }), ("name", { $0.name }),
-            ("felt_result", { ReportText.verdictWord($0.outcome.met) }),
-            ("felt_availability_percent", { percent($0.outcome.availability, target: $0.target) }),
-            ("felt_seconds_down", { seconds($0.outcome.secondsSpent) }),
-            ("probed_workloads", { list($0.felt.byProbes) }),
+            ("below_target", { list($0.outcome.belowTarget) }), ("name", { $0.name }),
+            ("probed_workloads", { list($0.byProbes) }),
         ]
         return table(columns, report.objectives)
     }
@@ -84,7 +81,18 @@ private struct CSVTableBuilder {
             ("reason", { writer.write($0.outage.reasons.reportText) }), ("cause", { $0.outage.note?.cause }),
             ("action", { $0.outage.note?.action }), ("ticket", { $0.outage.note?.ticket }),
         ]
-        let rows = report.incidents.flatMap { incident in incident.outages.map { (incident: incident.id, outage: $0) } }
+        let merged = Dictionary(grouping: report.outages, by: \.workload)
+        let rows = report.incidents.flatMap { incident in
+            // An outage that both the pods and a probe have shown is one row, so that the column adds up.
+            incident.outages.map { seen in
+                let whole = merged[seen.affected]?.first { $0.outage.from <= seen.from && seen.from <= $0.outage.to }
+                guard let whole = whole?.outage else { return seen }
+                var row = incident.outages.first { $0.affected == seen.affected && $0.from == whole.from } ?? seen
+                (row.from, row.to, row.seconds, row.planned) = (whole.from, whole.to, whole.seconds, whole.planned)
+                (row.reasons, row.note) = (whole.reasons ?? row.reasons, whole.note)
+                return row
+            }.withoutRepeats.map { (incident: incident.id, outage: $0) }
+        }
         return table(columns, rows)
     }
 
@@ -132,8 +140,8 @@ private struct CSVTableBuilder {
         let columns: [Column<AvailabilityReport.Run>] = [
             ("run", { $0.id }), ("work", { $0.title.description }), ("started_by", { $0.startedBy }),
             ("from", { time($0.startedAt) }), ("to", { time($0.endedAt) }), ("seconds", { seconds($0.seconds) }),
-            ("state", { $0.stateLabel }), ("nodes", { String($0.totalNodeCount) }),
-            ("nodes_done", { String($0.returned) }), ("nodes_failed", { String($0.failed) }),
+            ("state", { $0.state.rawValue }), ("nodes", { String($0.totalNodeCount) }),
+            ("nodes_done", { String($0.doneNodeCount) }), ("nodes_failed", { String($0.failed) }),
             ("left_out", { list($0.skippedEntries.map(\.node)) }), ("pods_moved", { String($0.evictions) }),
             ("reason", { $0.reason?.description }),
         ]

@@ -1,4 +1,5 @@
 import Availability
+import ClusterModel
 
 /// The words for results and causes, which the pages, the terminal and the CSV tables share.
 extension ReportText {
@@ -15,13 +16,13 @@ extension ReportText {
 
 extension AvailabilityReport.SLOResult {
     /// The JSON key of `outcome`.
-    var outcomeKey: String { felt.afterExclusions == nil ? "felt.measured" : "felt.afterExclusions" }
+    var outcomeKey: String { afterExclusions == nil ? "measured" : "afterExclusions" }
 
     /// What the objective has counted. Nil if nothing was observed.
     var sourceText: ReportText? {
-        if felt.byProbes.isEmpty { return felt.byPods.isEmpty ? nil : "by Ready pods" }
-        return felt.byPods.isEmpty
-            ? "by probes" : "by Ready pods, and probes of \(ReportText.names(felt.byProbes, limit: 2))"
+        if byProbes.isEmpty { return byPods.isEmpty ? nil : "by Ready pods" }
+        return byPods.isEmpty
+            ? "by probes" : "by Ready pods, and probes of \(ReportText.names(byProbes, limit: 2))"
     }
 
     /// How the objective counts its workloads. Nil if it has only one.
@@ -59,6 +60,14 @@ extension AvailabilityReport.Incident {
     }
 }
 
+extension AvailabilityReport {
+    /// The reason, and the playbook of the run that caused the outage.
+    func cause(ofAPIOutage outage: Outage) -> ReportText {
+        let work = maintained.first { $0.run == outage.cause?.run ?? outage.duringTask?.run }
+        return (outage.reasons ?? []).reportText.with(work?.playbook.map(ReportText.name))
+    }
+}
+
 extension [OutageReason] {
     /// Names each kind of reason once, with all its subjects.
     var reportText: ReportText {
@@ -92,13 +101,5 @@ extension OutageReason.Code {
         case .firstStart: "First start"
         case .unknown: "Cause not known"
         }
-    }
-}
-
-extension Array where Element: Hashable {
-    /// The elements in their order, each only once.
-    package var withoutRepeats: [Element] {
-        var seen: Set<Element> = []
-        return filter { seen.insert($0).inserted }
     }
 }

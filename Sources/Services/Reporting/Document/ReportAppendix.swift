@@ -4,11 +4,11 @@ import Availability
 struct ReportAppendix {
     let report: AvailabilityReport
 
-    private typealias Table = ReportDocument.Table
+    private typealias Table = Document.Table
     /// A table with more rows than `maxRows` lists only the `longestRows` longest.
     private static let (maxRows, longestRows) = (60, 20)
 
-    var sections: [ReportDocument.Section] {
+    var sections: [Document.Section] {
         let work = ReportRunTables(report: report)
         let steps = Table("Durations by step", ReportColumns.steps, report.steps.withPaths("steps"))
         let probes = Table("Seen from outside", ReportColumns.probes, report.probes.withPaths("probes"))
@@ -17,18 +17,27 @@ struct ReportAppendix {
                 title: "What was down",
                 blocks: allWorkloads + workloads + timeBetweenOutages + controlPlane + outages + notes + gaps
             ),
-            .init(title: "Length of the incidents", blocks: [.chart(.incidents)]),
+            .init(
+                title: "Length of the incidents",
+                blocks: [.chart { IncidentLengthChart(incidents: report.incidents, page: $0).markup }]
+            ),
             .init(title: "What was done", blocks: work.runs + work.notices + nodes + work.changes + work.tasks),
             .init(title: "Nodes over time", blocks: report.runs.withPaths("runs").flatMap { phases(of: $1, at: $0) }),
-            .init(title: "Readiness of the affected workloads", blocks: [.chart(.readiness)]),
-            .init(title: "Error budget over time", blocks: [.chart(.errorBudgets)]),
+            .init(
+                title: "Readiness of the affected workloads",
+                blocks: [.chart { ReportCharts(report: report, page: $0).readiness }]
+            ),
+            .init(
+                title: "Error budget over time",
+                blocks: [.chart { ReportCharts(report: report, page: $0).errorBudgets }]
+            ),
             .init(title: "Durations by step", blocks: steps.blocks),
             .init(title: "Seen from outside", blocks: probes.blocks),
             .init(title: "What the figures mean", blocks: [.definitions(Self.definitions)]),
         ]
     }
 
-    private var workloads: [ReportDocument.Block] {
+    private var workloads: [Document.Block] {
         let (affected, others) = (report.affectedWorkloads, report.unaffectedWorkloads)
         let (unseen, isSeen) = (others.withoutData.count, !affected.isEmpty || !others.healthy.isEmpty)
         let columns = ReportColumns.workloads(of: report)
@@ -44,7 +53,7 @@ struct ReportAppendix {
     }
 
     /// The headline with the workloads that the customer's pages do not count.
-    private var allWorkloads: [ReportDocument.Block] {
+    private var allWorkloads: [Document.Block] {
         guard report.contracted?.otherIncidents.isEmpty == false else { return [] }
         let down = ReportText.duration(report.overall.measured.secondsDown, at: "overall.measured.secondsDown")
         let share = ReportText.number(
@@ -56,21 +65,21 @@ struct ReportAppendix {
         ]
     }
 
-    private var timeBetweenOutages: [ReportDocument.Block] {
-        guard let mean = report.felt?.mtbf, mean > 0 else { return [] }
+    private var timeBetweenOutages: [Document.Block] {
+        guard let mean = report.totals.mtbf, mean > 0 else { return [] }
         return [
             .note(
-                "Mean time from one outage of a workload to its next: \(ReportText.duration(mean, at: "felt.mtbf"))"
+                "Mean time from one outage of a workload to its next: \(ReportText.duration(mean, at: "totals.mtbf"))"
             )
         ]
     }
 
-    private var controlPlane: [ReportDocument.Block] {
+    private var controlPlane: [Document.Block] {
         guard let api = report.controlPlane, api.figures.secondsObserved > 0 else { return [] }
         return Table("Control plane", ReportColumns.api, [(path: "controlPlane", row: api)]).blocks
     }
 
-    private var outages: [ReportDocument.Block] {
+    private var outages: [Document.Block] {
         var rows: [[ReportText]] = []
         for (path, incident) in report.incidents.withPaths("incidents") {
             for (outagePath, outage) in incident.outages.withPaths(path + ".outages") {
@@ -87,7 +96,7 @@ struct ReportAppendix {
         return Table(caption: "All outages", headings: headings, textColumns: 3, rows: rows).titledBlocks
     }
 
-    private var notes: [ReportDocument.Block] {
+    private var notes: [Document.Block] {
         let rows = report.incidents.flatMap { incident in
             incident.notes.map { note -> [ReportText] in
                 let parts = [note.cause, note.action, note.ticket].compactMap(\.self).map(ReportText.verbatim)
@@ -101,7 +110,7 @@ struct ReportAppendix {
         return Table(caption: "Notes", headings: headings, textColumns: 4, rows: rows).titledBlocks
     }
 
-    private var gaps: [ReportDocument.Block] {
+    private var gaps: [Document.Block] {
         guard report.hasTimeWithoutData else { return [] }
         let gaps = report.observation.gaps
         let rows = gaps.prefix(Self.maxRows).map { gap -> [ReportText] in
@@ -111,7 +120,7 @@ struct ReportAppendix {
         return table.titledBlocks + (gaps.count > rows.count ? [.note("The rest is in the JSON report.")] : [])
     }
 
-    private var nodes: [ReportDocument.Block] {
+    private var nodes: [Document.Block] {
         let moved = report.nodes.withPaths("nodes").filter {
             $0.row.secondsOutOfService > 0 || $0.row.figures.outages > 0
         }
@@ -120,11 +129,11 @@ struct ReportAppendix {
         }
     }
 
-    private func phases(of run: AvailabilityReport.Run, at path: String) -> [ReportDocument.Block] {
+    private func phases(of run: AvailabilityReport.Run, at path: String) -> [Document.Block] {
         let moved = run.maintenances.withPaths(path + ".services").filter { $0.row.outOfService > 0 }
         if moved.isEmpty { return [] }
         let times = table("Parts of each node's time", ReportColumns.maintenances(of: run), moved) { $0.outOfService }
-        return [.chart(.nodes(run))] + times
+        return [.chart { GanttChart(run: run, page: $0).markup }] + times
     }
 
     private func table<Row>(
@@ -133,7 +142,7 @@ struct ReportAppendix {
         _ rows: [(path: String, row: Row)],
         showsCaption: Bool = false,
         length: (Row) -> Double
-    ) -> [ReportDocument.Block] {
+    ) -> [Document.Block] {
         let isCut = rows.count > Self.maxRows
         let shown = isCut ? Array(rows.sorted { length($0.row) > length($1.row) }.prefix(Self.longestRows)) : rows
         var table = Table(caption, columns, shown)
@@ -146,7 +155,7 @@ struct ReportAppendix {
         ("Below PDB", "fewer pods are healthy than a PodDisruptionBudget requires"),
         ("Availability", "observed time that was not down, divided by all observed time"),
         ("Observed", "the part of the period that has health data; the rest counts neither as up nor as down"),
-        ("Control plane", "the cluster's API, which a run or a watch asks every five seconds"),
+        ("Control plane", "the cluster's API, which a run or a watch asks every second"),
         ("Mean time to repair", "mean observed length of the outages that ended"),
         ("Error budget", "the downtime that the objective allows in the time that is judged"),
         ("Out of service", "the time in which a node accepted no new pods, because of Evenkeel or of a person"),

@@ -1,5 +1,5 @@
 /// The days of a period in weeks from Monday to Sunday, each with its downtime.
-struct ReportCalendar {
+package struct ReportCalendar {
     struct Day {
         var date: String
         /// The day of the month. The month is added where it changes.

@@ -1,4 +1,5 @@
 import Availability
+import ClusterModel
 import Rollout
 
 /// The sections of a report that are for the customer: objectives, calendar, incidents and maintenance.
@@ -12,21 +13,22 @@ struct ReportCustomerSections {
     /// With more incidents, the table has the longest ones and those with a note.
     private static let maxIncidents = 25
 
-    var sections: [ReportDocument.Section] {
+    var sections: [Document.Section] {
         let calendar = report.run == nil ? ReportCalendar(report.days, at: root + "days") : nil
         return [
             .init(title: "Objectives", blocks: objectives),
             .init(title: "Calendar", blocks: calendar.map { [.calendar($0)] } ?? []),
-            .init(title: "Incidents", blocks: incidents), .init(title: "Maintenance work", blocks: maintenance),
+            .init(title: "Incidents", blocks: incidents), .init(title: "Outages of the API server", blocks: apiOutages),
+            .init(title: "Maintenance work", blocks: maintenance),
             .init(title: "How this report counts", blocks: [.definitions(definitions)]),
         ]
     }
 
     // MARK: Objectives
 
-    private var objectives: [ReportDocument.Block] {
+    private var objectives: [Document.Block] {
         if report.objectives.isEmpty {
-            return report.run == nil ? [.note("No objective is set for these workloads.")] : []
+            return report.run == nil ? [.note(ReportSummary.noObjective)] : []
         }
         let rows = report.objectives.withPaths("objectives").map { path, objective -> [ReportText] in
             [
@@ -36,7 +38,7 @@ struct ReportCustomerSections {
             ]
         }
         let headings = ["Objective", "Result", "Target", "Availability", "Downtime"]
-        return ReportDocument.Table(caption: "Objectives", headings: headings, textColumns: 2, rows: rows).blocks
+        return Document.Table(caption: "Objectives", headings: headings, textColumns: 2, rows: rows).blocks
     }
 
     private func terms(of objective: AvailabilityReport.SLOResult) -> [ReportText] {
@@ -53,13 +55,13 @@ struct ReportCustomerSections {
             .number(.availability(outcome.availability, target: objective.target), at: "\(path).\(key).availability")
         }
         var details: [ReportText] = []
-        if objective.felt.afterExclusions != nil {
-            let result = ReportText.words(ReportText.verdictWord(objective.felt.measured.met))
-            details.append("before exclusions: \(share(objective.felt.measured, "felt.measured")), \(result)")
+        if objective.afterExclusions != nil {
+            let result = ReportText.words(ReportText.verdictWord(objective.measured.met))
+            details.append("before exclusions: \(share(objective.measured, "measured")), \(result)")
         }
         if objective.outcome.availability == nil || objective.outcome.met == nil {
-            let coverage = ReportText.number(.coverage(objective.felt.coverage), at: path + ".felt.coverage")
-            if objective.felt.coverage != nil { details.append("data for \(coverage) of the time") }
+            let coverage = ReportText.number(.coverage(objective.coverage), at: path + ".coverage")
+            if objective.coverage != nil { details.append("data for \(coverage) of the time") }
         }
         return .detailed(share(objective.outcome, objective.outcomeKey), details)
     }
@@ -72,19 +74,19 @@ struct ReportCustomerSections {
         let isSum = objective.appliesTo == .average && outcome.workloads.count > 1
         let worst = !isSum && outcome.workloads.count > 1 && outcome.secondsSpent > 0 ? outcome.workloads.first : nil
         let earlier = ReportText.duration(
-            objective.felt.secondsSpentBefore,
-            at: objectivePath + ".felt.secondsSpentBefore"
+            objective.secondsSpentBefore,
+            at: objectivePath + ".secondsSpentBefore"
         )
         return spent.with(
             "allowed: \(allowed)",
             isSum ? "all workloads added up" : worst.map { .name($0.workload) },
-            objective.felt.secondsSpentBefore > 0 ? "before this period: \(earlier)" : nil
+            objective.secondsSpentBefore > 0 ? "before this period: \(earlier)" : nil
         )
     }
 
     // MARK: Incidents
 
-    private var incidents: [ReportDocument.Block] {
+    private var incidents: [Document.Block] {
         let all = report.incidents.withPaths(root + "incidents")
         if all.isEmpty {
             return [.note(report.overall.measured.hasResult ? "There was no incident." : "There is too little data.")]
@@ -99,7 +101,7 @@ struct ReportCustomerSections {
             ]
         }
         let headings = ["Began", "Lasted", "Affected", "Cause", "Type"]
-        let table = ReportDocument.Table(caption: "Incidents", headings: headings, textColumns: 5, rows: rows)
+        let table = Document.Table(caption: "Incidents", headings: headings, textColumns: 5, rows: rows)
         if shown.count == all.count { return table.blocks }
         let listed = Set(shown.map(\.path))
         let rest = all.filter { !listed.contains($0.path) }.map(\.row)
@@ -164,19 +166,44 @@ struct ReportCustomerSections {
         return .detailed(.result(.words(incident.kind.word), incident.kind.style), details)
     }
 
+    /// Workloads can serve without the API, so its outages are no incidents.
+    private var apiOutages: [Document.Block] {
+        let all = (report.controlPlane?.outages ?? []).withPaths("controlPlane.outages")
+        let longest = Set(all.sorted { $0.row.seconds > $1.row.seconds }.prefix(Self.maxIncidents).map(\.path))
+        let rows = all.filter { longest.contains($0.path) }.map { path, outage -> [ReportText] in
+            [
+                .time(outage.from),
+                ReportText.duration(outage.seconds, at: path + ".seconds").with(
+                    outage.over ? nil : "still down when last seen"
+                ),
+                report.cause(ofAPIOutage: outage),
+                outage.planned ? .result("planned", .plain) : .result("unplanned", .warning),
+            ]
+        }
+        let headings = ["Began", "Lasted", "Cause", "Type"]
+        return Document.Table(caption: "Outages of the API server", headings: headings, textColumns: 4, rows: rows)
+            .blocks
+            + (rows.count < all.count ? [.note("These are the longest. The rest is in the JSON report.")] : [])
+    }
+
     // MARK: Maintenance
 
-    private var maintenance: [ReportDocument.Block] {
+    private var maintenance: [Document.Block] {
         if report.maintained.isEmpty { return [.note("No node was taken out of service.")] }
         let rows = report.maintained.withPaths(root + "maintained").map { path, work -> [ReportText] in
             let run = report.runs.first { $0.id == work.run }
+            let api = report.controlPlane?.outages.filter { ($0.cause?.run ?? $0.duringTask?.run) == work.run } ?? []
             return [
                 .time(work.from), title(of: work, run).with(work.playbook.map(ReportText.name)), result(of: work, run),
-                .duration(report.overall.secondsObserved > 0 ? work.secondsDown : nil, at: path + ".secondsDown"),
+                .duration(
+                    report.overall.secondsObserved > 0 || !api.isEmpty ? work.secondsDown : nil,
+                    at: path + ".secondsDown"
+                )
+                .with(api.isEmpty ? nil : "API server: \(ReportText.sum(api.map(\.seconds)))"),
             ]
         }
         let headings = ["Began", "Work", "Result", "Downtime"]
-        return ReportDocument.Table(caption: "Maintenance work", headings: headings, textColumns: 3, rows: rows).blocks
+        return Document.Table(caption: "Maintenance work", headings: headings, textColumns: 3, rows: rows).blocks
     }
 
     private func title(of work: AvailabilityReport.MaintenanceSummary, _ run: AvailabilityReport.Run?) -> ReportText {
@@ -202,7 +229,7 @@ struct ReportCustomerSections {
             open.isEmpty ? nil : "not done: \(ReportText.names(open, limit: 3))",
             failed.isEmpty ? nil : "failed on \(ReportText.names(failed, limit: 3))",
             undone.isEmpty ? nil : "changes undone on \(ReportText.names(undone, limit: 3))",
-            run?.state == .running ? "still in progress" : nil
+            run?.state.isActive == true ? "still in progress" : nil
         )
     }
 

@@ -4,16 +4,17 @@ import Rollout
 struct ReportRunTables {
     let report: AvailabilityReport
 
-    private typealias Table = ReportDocument.Table
+    private typealias Table = Document.Table
 
-    var runs: [ReportDocument.Block] {
+    var runs: [Document.Block] {
         let rows = report.runs.withPaths("runs").map { path, run -> [ReportText] in
-            let style: TextStyle = run.state == .finished ? .good : run.state == .running ? .plain : .bad
+            let style: TextStyle =
+                run.state == .finished ? .good : run.state.isActive || run.state == .paused ? .plain : .bad
             let origin = ReportText.list([.name(run.id), .name(run.startedBy)])
             return [
                 .detailed(.message(run.title), [origin] + remarks(on: run, at: path)),
-                .result(.words(run.stateLabel), style), .time(run.startedAt, hasSeconds: true),
-                .list([.count(run.returned, at: path + ".returned"), "\(run.totalNodeCount)"], separator: "/"),
+                .result(.words(run.state.rawValue), style), .time(run.startedAt, hasSeconds: true),
+                .list(["\(run.doneNodeCount)", "\(run.totalNodeCount)"], separator: "/"),
                 .number(.duration(run.seconds), at: path + ".seconds"), .count(run.evictions, at: path + ".evictions"),
             ]
         }
@@ -44,7 +45,7 @@ struct ReportRunTables {
         return remarks
     }
 
-    var notices: [ReportDocument.Block] {
+    var notices: [Document.Block] {
         let rows = report.runs.flatMap { run in
             (run.notices ?? []).map { notice -> [ReportText] in
                 [
@@ -57,7 +58,7 @@ struct ReportRunTables {
         return Table(caption: "Notices of steps", headings: headings, textColumns: 3, rows: rows).titledBlocks
     }
 
-    var changes: [ReportDocument.Block] {
+    var changes: [Document.Block] {
         let rows = report.runs.flatMap { run in
             (run.changes ?? []).map { line -> [ReportText] in
                 [
@@ -73,7 +74,7 @@ struct ReportRunTables {
     }
 
     /// The steps that run once, and the machines that are no Nodes.
-    var tasks: [ReportDocument.Block] {
+    var tasks: [Document.Block] {
         let rows = report.runs.withPaths("runs").flatMap { path, run in
             (run.tasks ?? []).withPaths(path + ".tasks").map { row(of: $1, in: run, at: $0) }
         }

@@ -40,7 +40,7 @@ struct ReportSummary {
 
     /// The first sentence has the verdict, and names the time without data.
     var sentences: [ReportText] {
-        let verdicts = verdicts
+        let verdicts = verdicts.map { ReportText.list([.verdict($0.met), $0.sentence], separator: " ") }
         let first: [ReportText?] = [verdicts.first ?? downtime, timeWithoutData]
         var lines: [ReportText] = [.list(first.compactMap(\.self), separator: " ")]
         lines += verdicts.dropFirst()
@@ -58,21 +58,25 @@ struct ReportSummary {
     }
 
     /// One sentence for each result that an objective has, the worst first.
-    private var verdicts: [ReportText] {
+    var verdicts: [(met: Bool?, sentence: ReportText)] {
         let results: [Bool?] = [false, nil, true]
-        return results.compactMap { met -> ReportText? in
-            let names = report.objectives.filter { $0.outcome.met == met }.map(\.title)
-            if names.isEmpty { return nil }
-            let list = ReportText.names(names, limit: 8)
+        return results.compactMap { met in
+            let objectives = report.objectives.filter { $0.outcome.met == met }
+            if objectives.isEmpty { return nil }
+            let list = ReportText.names(objectives.map(\.title), limit: 8)
             let sentence: ReportText =
                 switch met {
                 case false?: "The target was missed for \(list)."
-                case true?: "The target was met for \(list)."
+                case true? where objectives.allSatisfy { $0.measured.met == true }: "The target was met for \(list)."
+                case true?: "After exclusions, the target was met for \(list)."
                 case nil: "There is too little data to judge \(list)."
                 }
-            return .list([.verdict(met), sentence], separator: " ")
+            return (met, sentence)
         }
     }
+
+    static let noObjective: ReportText = "No objective is set for these workloads."
+    static let noResult: ReportText = "There is too little data to say whether anything was down."
 
     /// An objective can lack data although the period has enough, because its window is longer than the period.
     var windowsWithoutData: [ReportText] {
@@ -101,8 +105,8 @@ struct ReportSummary {
     /// The same for the workloads that meet the target only because of an exclusion.
     private var workloadsBelowTargetBeforeExclusions: [ReportText] {
         report.objectives.withPaths("objectives").compactMap { path, objective -> ReportText? in
-            guard objective.felt.measured.belowTarget.count > objective.outcome.belowTarget.count,
-                let list = missed(in: objective.felt.measured, objective.target, at: path + ".felt.measured")
+            guard objective.measured.belowTarget.count > objective.outcome.belowTarget.count,
+                let list = missed(in: objective.measured, objective.target, at: path + ".measured")
             else { return nil }
             return "Before exclusions, below the target in \(name: objective.title): \(list)."
         }
@@ -131,7 +135,7 @@ struct ReportSummary {
                 return report.contracted?.otherIncidents.isEmpty == false
                     ? "No workload with an objective was down." : "Nothing was down."
             }
-            return "There is too little data to say whether anything was down."
+            return Self.noResult
         }
         let length = ReportText.duration(totals.secondsDown, at: root + "overall.measured.secondsDown")
         let count = ReportText.count(totals.incidents, at: root + "overall.measured.incidents")
@@ -144,15 +148,15 @@ struct ReportSummary {
         return .list(sentences, separator: " ")
     }
 
-    private var timeWithoutData: ReportText? {
+    var timeWithoutData: ReportText? {
         guard report.hasTimeWithoutData else { return nil }
         let length = ReportText.duration(overall.secondsUnobserved, at: root + "overall.secondsUnobserved")
-        return "No data for \(length) of this period."
+        return "No data for \(length)."
     }
 
     // MARK: The key figures
 
-    var keyFigures: [ReportDocument.KeyFigure] {
+    var keyFigures: [Document.KeyFigure] {
         let totals = overall.measured
         let coverage = ReportText.number(.coverage(overall.coverage ?? 0), at: root + "overall.coverage")
         let plannedTime = ReportText.duration(
@@ -162,7 +166,7 @@ struct ReportSummary {
         let plannedCount = ReportText.count(totals.incidentsPlanned, at: root + "overall.measured.incidentsPlanned")
         let longest = ReportText.duration(totals.secondsLongest, at: root + "overall.measured.secondsLongest")
         let hasIncidents = totals.incidents > 0
-        let figures: [ReportDocument.KeyFigure] = [
+        let figures: [Document.KeyFigure] = [
             keyFigure("Downtime", "secondsDown", hasIncidents ? "planned: \(plannedTime)" : nil) {
                 $0.hasResult ? .wholeDuration($0.secondsDown) : .availability(nil)
             },
@@ -175,7 +179,7 @@ struct ReportSummary {
         ]
         // A run is so short that a few seconds of downtime give a misleading percentage.
         if report.run != nil {
-            return figures + [ReportDocument.KeyFigure(name: "Observed", value: coverage, details: [])]
+            return figures + [Document.KeyFigure(name: "Observed", value: coverage, details: [])]
         }
         let availability = keyFigure("Time without any outage", "availability", "data for \(coverage) of the time") {
             .availability($0.availability)
@@ -189,7 +193,7 @@ struct ReportSummary {
         _ key: String,
         _ detail: ReportText?,
         _ number: (AvailabilityReport.IncidentTotals) -> ReportNumberWithFormat
-    ) -> ReportDocument.KeyFigure {
+    ) -> Document.KeyFigure {
         var details: [ReportText] = detail.map { [$0] } ?? []
         if let rest = overall.afterExclusions {
             details.append(
@@ -202,7 +206,7 @@ struct ReportSummary {
             )
         }
         let value = ReportText.number(number(overall.measured), at: root + "overall.measured." + key)
-        return ReportDocument.KeyFigure(name: name, value: value, details: details)
+        return Document.KeyFigure(name: name, value: value, details: details)
     }
 }
 

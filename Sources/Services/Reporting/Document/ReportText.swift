@@ -1,15 +1,21 @@
-import ClusterModel
+package import ClusterModel
 
 /// A sentence or a table cell of a report, before it has a language and a format.
 ///
 /// A string literal is fixed text, which is translated. Names, numbers and times are interpolated as parts.
-indirect enum ReportText: Sendable {
+package indirect enum ReportText: Sendable {
     /// Fixed English text, in which each `…` stands for one of the parts.
     case words(String, [ReportText] = [])
     /// The name of an object. A line never breaks inside one of its words.
     case name(String)
     /// Text that is the same in every language, such as a person's note.
     case verbatim(String)
+    /// Text that is already in the language of the document.
+    case text(String)
+    /// A command to type.
+    case code(String)
+    /// Text that only a terminal colours.
+    case tinted(ReportText, TextStyle)
     /// A message of a run.
     case message(LocalizableMessage)
     /// A message of a run in parentheses, after a name. Another language omits it if it has no translation.
@@ -24,7 +30,7 @@ indirect enum ReportText: Sendable {
     /// A text, and details that a page shows below it in small print.
     case detailed(ReportText, [ReportText])
 
-    static let empty = ReportText.list([])
+    package static let empty = ReportText.list([])
 
     /// A duration in whole seconds.
     static func duration(_ seconds: Double?, at path: String) -> ReportText {
@@ -48,28 +54,39 @@ indirect enum ReportText: Sendable {
         first(limit, of: names.map(ReportText.name))
     }
 
+    /// Writes a word of an English sentence in capitals, for a log without colours.
+    func stressing(_ word: String) -> ReportText {
+        if case .words(let english, let parts) = self {
+            .words(english.replacing(word, with: word.uppercased()), parts)
+        } else {
+            self
+        }
+    }
+
     /// Adds the details that are not nil.
-    func with(_ details: ReportText?...) -> ReportText { .detailed(self, details.compactMap(\.self)) }
+    package func with(_ details: ReportText?...) -> ReportText { .detailed(self, details.compactMap(\.self)) }
 }
 
 extension ReportText: ExpressibleByStringInterpolation {
-    struct StringInterpolation: StringInterpolationProtocol {
+    package struct StringInterpolation: StringInterpolationProtocol {
         fileprivate var english = ""
         fileprivate var parts: [ReportText] = []
 
-        init(literalCapacity: Int, interpolationCount: Int) { parts.reserveCapacity(interpolationCount) }
+        package init(literalCapacity: Int, interpolationCount: Int) { parts.reserveCapacity(interpolationCount) }
 
-        mutating func appendLiteral(_ literal: String) { english += literal }
+        package mutating func appendLiteral(_ literal: String) { english += literal }
 
-        mutating func appendInterpolation(_ part: ReportText) {
+        package mutating func appendInterpolation(_ part: ReportText) {
             english += "…"
             parts.append(part)
         }
 
-        mutating func appendInterpolation(_ number: Int) { appendInterpolation(ReportText.verbatim(String(number))) }
-        mutating func appendInterpolation(name: String) { appendInterpolation(ReportText.name(name)) }
+        package mutating func appendInterpolation(_ number: Int) {
+            appendInterpolation(ReportText.verbatim(String(number)))
+        }
+        package mutating func appendInterpolation(name: String) { appendInterpolation(ReportText.name(name)) }
     }
 
-    init(stringLiteral english: String) { self = .words(english) }
-    init(stringInterpolation text: StringInterpolation) { self = .words(text.english, text.parts) }
+    package init(stringLiteral english: String) { self = .words(english) }
+    package init(stringInterpolation text: StringInterpolation) { self = .words(text.english, text.parts) }
 }

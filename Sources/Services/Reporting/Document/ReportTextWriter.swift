@@ -6,22 +6,26 @@ struct ReportTextWriter {
 
     let format: Format
     let wording: ReportWording
+    var isInTable = false
     private let page: HTMLPageFormatter
 
     /// A longer name may break after a slash, a dot or a hyphen, so that a table still fits the page.
     private static let maxUnbrokenName = 24
 
-    init(_ format: Format, _ report: AvailabilityReport, _ language: ReportLanguage = .en) {
-        self.format = format
-        wording = ReportWording(language, report.orchestrator)
-        page = HTMLPageFormatter(report, language)
+    init(_ format: Format, _ page: HTMLPageFormatter) {
+        (self.format, self.page, wording) = (format, page, page.wording)
     }
+
+    init(_ format: Format, _ report: AvailabilityReport) { self.init(format, HTMLPageFormatter(report, .en)) }
 
     func write(_ text: ReportText) -> String {
         switch text {
         case .words(let english, let parts): wording.text(english, parts.map(write), escape: escaped)
         case .name(let name): format == .html ? htmlName(name) : escaped(name)
         case .verbatim(let text): untranslated(text)
+        case .text(let text): escaped(text)
+        case .code(let command): code(command)
+        case .tinted(let text, _): write(text)
         case .message(let text): untranslated(wording.language.text(text))
         case .explanation(let text): explanation(text)
         case .number(let number, let path):
@@ -39,6 +43,17 @@ struct ReportTextWriter {
         case .markdown: MarkdownText.escaped(text)
         case .html: HTMLMarkup.escaped(text)
         }
+    }
+
+    private func code(_ text: String) -> String {
+        let command = TerminalText.sanitized(text)
+        guard format == .markdown else {
+            return format == .html ? "<code translate=\"no\">\(escaped(command))</code>" : command
+        }
+        let quote = String(repeating: "`", count: (command.matches(of: /`+/).map(\.0.count).max() ?? 0) + 1)
+        let space = command.contains("`") ? " " : ""
+        // In GitHub's tables, a bar ends a cell even inside a code span.
+        return quote + space + (isInTable ? command.replacing("|", with: "\\|") : command) + space + quote
     }
 
     private func untranslated(_ text: String) -> String {

@@ -14,7 +14,7 @@ struct ErrorBudgetChart {
     /// The chart as HTML. Empty if too little was observed, because a full budget would look like a success.
     var markup: HTMLMarkup {
         let (allowed, spent) = (objective.outcome.secondsAllowed, objective.outcome.secondsSpent)
-        let hasData = objective.felt.spending != nil && (objective.outcome.met != nil || spent > 0)
+        let hasData = objective.outcome.met != nil || spent > 0
         guard allowed > 0, hasData, let from = Instant(text: objective.from), let to = Instant(text: objective.to)
         else {
             return ""
@@ -60,7 +60,7 @@ struct ErrorBudgetChart {
         var left = 1.0
         var last = axis.interval.start
         var path: HTMLMarkup = "M\(Self.left) \(y(1, lowest))"
-        for spending in objective.felt.spending ?? [] {
+        for spending in objective.spending {
             guard let from = Instant(text: spending.from), let to = Instant(text: spending.to) else { continue }
             path = "\(path)L\(axis.x(max(from, last))) \(y(left, lowest))"
             left = 1 - spending.secondsSpent / allowed

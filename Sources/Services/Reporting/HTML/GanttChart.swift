@@ -19,9 +19,11 @@ package struct GanttChart {
 
     /// The chart as HTML. Empty if no node was taken out of service.
     package var markup: HTMLMarkup {
-        let moved = run.maintenances.filter { !$0.spans.isEmpty }
-        let shown = moved.sorted { ($0.wave, $0.spans[0].from, $0.node) < ($1.wave, $1.spans[0].from, $1.node) }
-            .prefix(Self.maxRows)
+        let moved = run.maintenances.filter { $0.spans?.isEmpty == false }
+        let shown = moved.sorted {
+            ($0.wave, $0.spans?.first?.from ?? "", $0.node) < ($1.wave, $1.spans?.first?.from ?? "", $1.node)
+        }
+        .prefix(Self.maxRows)
         return Self.parts(of: Array(shown)).map(figure).joined + page.truncatedChartNote(moved.count > shown.count)
     }
 
@@ -43,7 +45,8 @@ package struct GanttChart {
     private func figure(_ services: [AvailabilityReport.NodeMaintenance]) -> HTMLMarkup {
         let numbers = services[0].wave...services[services.count - 1].wave
         let waves = run.waves.filter { numbers.contains($0.number) }
-        let times = waves.flatMap { [$0.from, $0.to] } + services.flatMap(\.spans).flatMap { [$0.from, $0.to] }
+        let times =
+            waves.flatMap { [$0.from, $0.to] } + services.flatMap { $0.spans ?? [] }.flatMap { [$0.from, $0.to] }
         let moments = times.compactMap(Instant.init(text:))
         let time = TimeRange(from: moments.min() ?? page.window.start, to: moments.max() ?? page.window.end)
         let height = services.count > 40 ? 14.0 : 24.0
@@ -83,7 +86,7 @@ package struct GanttChart {
         _ height: Double,
         _ axis: TimeAxis
     ) -> HTMLMarkup {
-        let bars = service.spans.map { span -> HTMLMarkup in
+        let bars = (service.spans ?? []).map { span -> HTMLMarkup in
             guard let from = Instant(text: span.from), let to = Instant(text: span.to) else { return "" }
             let width = max(1.5, axis.x(to) - axis.x(from))
             let title =
@@ -99,14 +102,14 @@ package struct GanttChart {
 
     private var legend: HTMLMarkup {
         page.legend(
-            AvailabilityReport.MaintenancePhaseInterval.MaintenancePhase.allCases.map {
+            NodeTimeline.Part.allCases.map {
                 ("<rect class=\"\($0.rawValue)\" width=\"18\" height=\"10\" rx=\"2\"/>", $0.label)
             }
         )
     }
 }
 
-extension AvailabilityReport.MaintenancePhaseInterval.MaintenancePhase {
+extension NodeTimeline.Part {
     /// The phase is stored as "service", but Swarm, Compose and ECS use that word for a workload.
     fileprivate var label: String { self == .service ? "work" : rawValue }
 }

@@ -7,7 +7,7 @@ package struct HTMLPageFormatter: Sendable {
     package let language: ReportLanguage
     let localTime: LocalTimeFormatter
     let window: TimeRange
-    private var wording: ReportWording
+    private(set) var wording: ReportWording
 
     package init(
         _ language: ReportLanguage,

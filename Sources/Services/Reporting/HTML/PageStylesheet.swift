@@ -49,11 +49,11 @@ package enum PageStylesheet {
         .ideal{stroke:var(--hatch);stroke-dasharray:3 4}.left{fill:none;stroke:var(--accent);stroke-width:2.5}
         .track{fill:var(--grid)}.spent{fill:var(--accent)}.over{fill:var(--bad)}.mean{fill:var(--service)}
         .longest{stroke:var(--soft);stroke-width:1.5}
-        .sites :is(td,time){white-space:normal}.sites .sub{overflow-wrap:anywhere;min-width:7rem}.sites .sub.bad{color:var(--bad)}
+        .sites :is(td,time){white-space:normal}.sites .sub{overflow-wrap:anywhere;min-width:7rem}
         .legend{display:flex;flex-wrap:wrap;gap:.3rem 1.2rem;list-style:none;margin:.5rem 0 0;padding:0;font-size:.84rem;
         color:var(--soft)}.legend svg{display:inline-block;width:18px;min-width:18px;height:10px;margin-right:.4rem}
         dl{display:grid;grid-template-columns:minmax(9rem,14rem) 1fr;gap:.35rem 1.2rem;font-size:.9rem;margin:.6rem 0}
-        dt{font-weight:600}dd{margin:0;color:var(--soft)}
+        .items{display:grid;gap:.3rem;overflow-wrap:anywhere}dt{font-weight:600}dd{margin:0;color:var(--soft)}
         footer{color:var(--soft);font-size:.84rem;padding-bottom:3rem}
         @media (max-width:52rem){.tiles{grid-template-columns:repeat(2,1fr)}h1{font-size:1.6rem}}
         @media (max-width:30rem){.tiles{grid-template-columns:1fr}header,main,footer{padding-left:1rem;padding-right:1rem}}
@@ -91,7 +91,7 @@ package enum PageStylesheet {
         .calendar .good{background:var(--goodbg)}.calendar .bad{background:var(--badbg);font-weight:600}
         .calendar .warn{background:var(--warnbg)}.calendar .plain{background:var(--band);color:var(--soft)}
         .evidence .tiles{display:none}.evidence h3{margin-top:1.4rem}.evidence h3 .sub{font-weight:400}
-        .request dd{color:inherit}.request .verdict{margin-top:1rem}.request .signatures{display:flex;gap:1rem;margin-top:3rem}.request td.l>div{max-width:none}
+        .request dd{color:inherit}.request .signatures{display:flex;gap:1rem;margin-top:3rem}.request td.l>div{max-width:none}
         .request .signatures span{flex:1;border-top:1px solid var(--soft)}.request :is(li,dd,p,code){overflow-wrap:anywhere}
         .signatures{display:none}.part{border-top:2px solid var(--line);padding-top:2rem;font-size:1.6rem}
         .appendix table{font-size:.82rem}.appendix th,.appendix td{padding-left:.4rem;padding-right:.4rem}

@@ -11,6 +11,8 @@ enum KoreanReportTranslations {
         "… …: … of … nodes and … of … machines done": "$1 $2: 노드 $4대 중 $3대, 머신 $6대 중 $5대 완료",
         "met": "달성", "missed": "미달", "The target was missed for ….": "$1의 가용성이 목표에 미달했습니다.",
         "The target was met for ….": "$1의 가용성 목표를 달성했습니다.",
+        "After exclusions, the target was met for ….": "제외 항목을 반영하면 $1의 가용성 목표를 달성했습니다.",
+        "Outages of the API server": "API 서버 장애", "API server: …": "API 서버: $1", "rolled back": "롤백됨",
         "A result for … needs data since …, which is before this period.": "$1의 판정에는 이 기간보다 앞선 $2부터의 데이터가 필요합니다.",
         "There is too little data to judge ….": "데이터가 부족하여 $1의 목표 달성 여부를 판정할 수 없습니다.",
         "… met the target on average, but not for ….": "$1의 평균은 목표를 달성했으나, 다음 워크로드는 미달했습니다: $2",
@@ -20,7 +22,7 @@ enum KoreanReportTranslations {
         "… incidents caused … of downtime.": "중단은 $1건이며, 총 중단 시간은 $2입니다.",
         "One incident caused … of downtime.": "중단은 한 건이며, 중단 시간은 $1입니다.",
         "The contract excludes … of it.": "이 중 계약에 따른 산정 제외 시간은 $1입니다.",
-        "No data for … of this period.": "기간 중 $1 동안은 데이터가 없습니다.",
+        "No data for ….": "기간 중 $1 동안은 데이터가 없습니다.",
         "The month is not over, so these figures are not final.": "월이 끝나지 않아 확정되지 않은 수치입니다.",
         "Records of maintenance that were removed, and are missing in these figures: ….":
             "삭제된 작업 기록 $1건은 이 수치에 포함되지 않았습니다.",
@@ -104,7 +106,7 @@ enum KoreanReportTranslations {
         "observed time that was not down, divided by all observed time": "중단되지 않은 관측 시간을 전체 관측 시간으로 나눈 값",
         "the part of the period that has health data; the rest counts neither as up nor as down":
             "기간 중 관측한 시간의 비율. 나머지 시간은 가동으로도 중단으로도 산정하지 않음",
-        "the cluster's API, which a run or a watch asks every five seconds": "클러스터의 API. 작업이나 관측 중에 주기적으로 확인함",
+        "the cluster's API, which a run or a watch asks every second": "클러스터의 API. 작업이나 관측 중에 주기적으로 확인함",
         "mean observed length of the outages that ended": "종료된 중단의 평균 관측 시간", "Error budget": "오류 예산",
         "the downtime that the objective allows in the time that is judged": "판정 기간 전체에 대해 목표가 허용하는 중단 시간",
         "the time in which a node accepted no new pods, because of Evenkeel or of a person":

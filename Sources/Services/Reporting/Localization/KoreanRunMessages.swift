@@ -465,6 +465,9 @@ enum KoreanRunMessages {
         "nothing shows that it is out of service": "서비스에서 빠졌는지 확인할 수 없습니다",
         "resetCommand has run, because it did not answer after its reboot": "재부팅 후 응답이 없어 resetCommand를 실행했습니다",
         "waived …: …": "$1 예외 승인: $2",
+        "is back in service, but its update was rolled back": "서비스에 복귀했지만 업데이트가 롤백되었습니다",
+        "its agent is too old for this order: first send it an order of its own with --action renew":
+            "에이전트가 너무 오래되어 이 주문을 받을 수 없습니다. 먼저 이 사이트에만 --action renew 주문을 보내십시오",
         "changes were undone": "변경 사항을 되돌렸습니다",
         "failed earlier: …": "앞서 실패했습니다: $1",
         "reboot: another program on the machine forbids it": "재부팅: 머신의 다른 프로그램이 막고 있습니다",

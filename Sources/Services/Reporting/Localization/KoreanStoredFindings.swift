@@ -1,7 +1,8 @@
-/// Translates a finding of which only the English text was stored, as in a journal or in the report of a site.
+/// Translates a finding or a run's message of which only the English text is known, as in a plan file or an error.
 enum KoreanStoredFindings {
     /// The templates with the most fixed text come first, because they are the most exact.
     private static let templates: [MessageTemplate] = KoreanFindingTranslations.translations
+        .merging(KoreanRunMessages.translations) { finding, _ in finding }
         .filter { $0.key.contains(where: \.isLetter) && !$0.key.contains("……") }
         .sorted { ($1.key.utf8.count, $0.key) < ($0.key.utf8.count, $1.key) }
         .map { MessageTemplate($0.key, $0.value) }

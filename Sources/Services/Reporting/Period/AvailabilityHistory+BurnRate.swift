@@ -47,10 +47,10 @@ extension AvailabilityHistory {
     /// Unobserved time counts as uptime. Otherwise a short outage at the start of a run would give a very high rate.
     package func recentBurnRate(of named: WorkloadSLO, over length: Duration) -> RecentBurnRate? {
         let window = TimeRange(from: now + (.zero - length), to: now)
-        let matching = feltWorkloads(in: window, recordedOutages(), where: named.matches)
+        let matching = availability(in: window, recordedOutages(), where: named.matches)
         if matching.isEmpty { return nil }
         let objective = named.objective
-        let times = matching.map { $0.countedTime(in: window, appliesExclusions: false) }
+        let times = matching.map { $0.countedTime(appliesExclusions: false) }
         let spent = zip(matching, times).map { (id: $0.id, time: ErrorBudget(objective, $1.tally, over: length).spent) }
         return RecentBurnRate(
             name: named.name,

@@ -66,10 +66,11 @@ extension AvailabilityHistory {
                     && timeline.outOfServicePeriods.contains { window.containsInstant($0.interval.start) }
             }
             let hasTasks = !focus.isNode && !account.taskPeriods.clipped(to: window).isEmpty
-            let down = Downtime(of: caused[account.run.id, default: []], in: window).all
+            let api = focus.isNode ? [] : controlPlane.outages.filter { $0.run == account.run.id }.flatMap(\.down)
+            let down = (Downtime(of: caused[account.run.id, default: []], in: window).all + api.clipped(to: window))
+                .union
             if nodes.isEmpty, !hasTasks, down.isEmpty { return nil }
-            let isDone = { (node: NodeTimeline) in node.state == .returned || node.state == .recovered }
-            let worked = account.outOfServiceIntervals().map(\.end) + [account.window.interval.end]
+            let worked = account.outOfServiceIntervals().map(\.end) + [account.interval.end]
             return AvailabilityReport.MaintenanceSummary(
                 run: account.run.id,
                 kind: account.maintenanceKind,
@@ -77,10 +78,10 @@ extension AvailabilityHistory {
                 playbook: account.plan.playbook.map {
                     URL(fileURLWithPath: $0.file).deletingPathExtension().lastPathComponent
                 },
-                from: max(account.window.interval.start, window.start).description,
+                from: max(account.interval.start, window.start).description,
                 to: min(worked.max() ?? window.end, window.end).description,
-                nodesDone: nodes.filter(isDone).map(\.name),
-                nodesNotDone: nodes.filter { !isDone($0) }.map(\.name),
+                nodesDone: nodes.filter(\.isMaintained).map(\.name),
+                nodesNotDone: nodes.filter { !$0.isMaintained }.map(\.name),
                 secondsDown: down.duration.seconds
             )
         }
@@ -89,8 +90,16 @@ extension AvailabilityHistory {
     /// Returns the ID of the run or manual drain whose work began the outage.
     private func run(causing outage: RecordedOutage) -> String? {
         let start = outage.seen.start
-        if let id = outage.workload {
-            return disruptions.cause(of: id, at: start)?.run ?? disruptions.task(affecting: id, at: start)?.run
+        if let id = outage.workload,
+            let run = disruptions.cause(of: id, at: start)?.run ?? disruptions.task(affecting: id, at: start)?.run
+                ?? disruptions.failedMaintenance(affecting: id, during: outage.seen)?.run
+        {
+            return run
+        }
+        if let failed = disruptions.failedWork(during: outage.seen),
+            reasons(of: outage).first?.code == .failedMaintenance
+        {
+            return failed.run
         }
         return runs.last { run in
             run.outOfServiceIntervals { $0 == outage.affected }.contains { $0.containsInstant(start) }
@@ -100,7 +109,7 @@ extension AvailabilityHistory {
 
 extension RunAvailabilityData {
     fileprivate var maintenanceKind: AvailabilityReport.MaintenanceSummary.Kind {
-        if isManualDrain { return .drain }
+        if timeline.isManualDrain { return .drain }
         if case .replace = plan.request.purpose { return .replacement }
         return plan.request.installedVersion == nil ? .maintenance : .upgrade
     }

@@ -23,7 +23,7 @@ extension AvailabilityHistory {
         guard !objectives.isEmpty, onlyRun == nil else { return nil }
         let (scope, others) = ReportScope.split(by: objectives)
         let incidents = incidents(of: outages, about: scope).filter { $0.time.intersection(window) != nil }
-        let members = feltWorkloads(in: window, outages) { id in objectives.contains { $0.matches(id) } }
+        let members = availability(in: window, outages) { id in objectives.contains { $0.matches(id) } }
         let lifetime = members.flatMap(\.lifetime).union
         // Probes also give data for a time without records of pods, if they check all workloads.
         let judged = (judgedTime(in: window, about: scope) + lifetime.subtracting(members.flatMap(\.unobserved))).union

@@ -114,7 +114,8 @@ extension AvailabilityHistory {
 
     func reasons(of outage: RecordedOutage) -> [OutageReason] {
         if let id = outage.workload { return reasons(of: id, during: outage.seen) }
-        return outage.probe == nil ? [OutageReason(.nodeNotReady, subject: outage.affected)] : [.unknown]
+        return outage.probe == nil
+            ? [OutageReason(.nodeNotReady, subject: outage.affected)] : [unexplained(outage.seen)]
     }
 
     /// Returns the time in `window` in which the workloads or the node of the report might have existed.

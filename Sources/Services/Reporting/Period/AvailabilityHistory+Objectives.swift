@@ -5,100 +5,89 @@ extension AvailabilityHistory {
     /// The recent periods for which a report shows burn rates: one hour, one day and three days.
     private static let burnWindows: [Duration] = [.seconds(3600), .seconds(86_400), .seconds(259_200)]
 
-    /// Evaluates an SLO. The time range is the SLO's rolling window or `period`, whichever is longer. Nil if the SLO's
-    /// workloads are outside the report's scope.
+    /// Evaluates an SLO. A month is judged alone. For any other period, the SLO's rolling window counts if it is longer.
+    ///
+    /// - Parameter time: the part of `period` that has passed.
+    /// - Returns: nil if the SLO's workloads are outside the report's scope.
     func objective(
         _ named: WorkloadSLO,
         about focus: ReportScope,
-        in period: TimeRange,
-        _ allOutages: [RecordedOutage],
-        _ outages: OutagesByWorkload
+        in time: TimeRange,
+        of period: ReportPeriod,
+        _ outages: [RecordedOutage]
     ) -> AvailabilityReport.SLOResult? {
-        let end = period.end
-        let window = TimeRange(from: min(period.start, end + (.zero - named.objective.window)), to: end)
-        let matching = knownWorkloads.filter { named.matches($0) && hasRecords($0, in: window) }
-        let feltMembers = feltWorkloads(in: window, allOutages, where: named.matches)
-        switch focus {
-        case .everything: break
-        case .workloads(let chosen): if !feltMembers.map(\.id).contains(where: chosen) { return nil }
-        case .nodes: return nil
+        let (objective, end, month) = (named.objective, time.end, period.month?.interval)
+        let window = month == nil ? TimeRange(from: min(time.start, end + (.zero - objective.window)), to: end) : time
+        let members = availability(in: window, outages, where: named.matches)
+        guard focus.isEverything || members.map(\.id).contains(where: focus.includes(workload:)) else { return nil }
+        let rest = month.map { TimeRange(from: end, to: $0.end).duration } ?? .zero
+        func times(_ members: [WorkloadAvailability], appliesExclusions: Bool) -> [(id: WorkloadID, time: CountedTime)]
+        {
+            members.map { ($0.id, $0.countedTime(appliesExclusions: appliesExclusions, rest: rest)) }
         }
-        let members = matching.map { (id: $0, time: countedTime(of: $0, in: window)) }
-        let total = members.reduce(CountedTime()) { $0 + $1.time }
-        let (tally, time) = (total.tally, total.lifetime)
-        let measured = AvailabilityReport.ObjectiveOutcome(named.objective, members)
-        let afterExclusions = AvailabilityReport.ObjectiveOutcome(
-            named.objective,
-            members.map { (id: $0.id, time: $0.time.withoutExclusions(among: outages[$0.id, default: []], in: window)) }
-        )
-        var felt = AvailabilityReport.FeltResult(named.objective, feltMembers, in: window, periodStart: period.start)
-        felt.burnRates = burnRates(named.objective, at: end) { window in
-            feltWorkloads(in: window, allOutages, where: named.matches).map {
-                $0.countedTime(in: window, appliesExclusions: false)
+        let all = times(members, appliesExclusions: false)
+        let measured = AvailabilityReport.ObjectiveOutcome(objective, all)
+        let outcome = AvailabilityReport.ObjectiveOutcome(objective, times(members, appliesExclusions: true))
+        // If each workload must meet the target, the worst one decides.
+        let deciding = members.filter {
+            objective.appliesTo == .average || $0.id.qualifiedName == outcome.workloads.first?.workload
+        }
+        let counted = times(deciding, appliesExclusions: true).reduce(CountedTime()) { $0 + $1.time }
+        let total = all.reduce(CountedTime()) { $0 + $1.time }
+        func spent(in time: TimeRange) -> [TimeRange] {
+            deciding.flatMap { member in
+                let down = Downtime(of: member.outages.filter { !$0.isExcluded }, in: time)
+                return objective.countsPlanned ? down.all : down.unplanned
             }
         }
+        let usage = AvailabilityReport.ErrorBudgetUsage(objective, counted)
         return AvailabilityReport.SLOResult(
             workload: named.name,
-            workloads: matching.map { "\($0.namespace)/\($0.name)" },
-            target: named.objective.availability,
-            windowSeconds: named.objective.window.seconds,
+            workloads: members.map(\.id.qualifiedName),
+            target: objective.availability,
+            windowSeconds: objective.window.seconds,
             from: window.start.description,
             to: end.description,
-            plannedCounts: named.objective.countsPlanned,
-            availability: named.objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned,
-            counted: AvailabilityReport.ErrorBudgetUsage(named.objective, tally, over: time),
-            withPlanned: AvailabilityReport.ErrorBudgetUsage(
-                named.objective.counting(planned: true),
-                tally,
-                over: time
-            ),
-            withoutPlanned: AvailabilityReport.ErrorBudgetUsage(
-                named.objective.counting(planned: false),
-                tally,
-                over: time
-            ),
-            secondsUnobserved: tally.unobserved.seconds,
-            coverage: tally.coverage,
-            burnRates: burnRates(named.objective, at: end) { window in matching.map { countedTime(of: $0, in: window) }
-            },
-            spending: spending(named.objective, of: matching, in: window),
-            isMet: measured.met,
-            appliesTo: named.objective.appliesTo,
+            plannedCounts: objective.countsPlanned,
+            availability: usage.availability,
+            counted: usage,
+            withPlanned: AvailabilityReport.ErrorBudgetUsage(objective.counting(planned: true), counted),
+            withoutPlanned: AvailabilityReport.ErrorBudgetUsage(objective.counting(planned: false), counted),
+            secondsUnobserved: total.tally.unobserved.seconds,
+            coverage: total.coverage,
+            burnRates: burnRates(named, at: end, outages),
+            spending: Self.spending(spent(in: window)),
+            isMet: outcome.met,
+            appliesTo: objective.appliesTo,
             measured: measured,
-            afterExclusions: afterExclusions == measured ? nil : afterExclusions,
+            afterExclusions: outcome == measured ? nil : outcome,
             name: named.displayName,
-            felt: felt
+            byPods: members.filter { !$0.seenByPods.isEmpty }.map(\.id.qualifiedName),
+            byProbes: members.filter { !$0.seenByProbes.isEmpty }.map(\.id.qualifiedName),
+            secondsSpentBefore: spent(in: TimeRange(from: window.start, to: time.start)).duration.seconds
         )
     }
 
-    private func spending(
-        _ objective: AvailabilitySLO,
-        of workloads: [WorkloadID],
-        in window: TimeRange
-    ) -> [AvailabilityReport.ErrorBudgetSpentByOutage] {
-        let outages = workloads.flatMap { id in
-            let planned = objective.countsPlanned ? [] : plannedOutageIntervals(of: id)
-            return self.workloads[id]?.unplannedOutages(in: window, maintenance: planned) ?? []
-        }.sorted { ($0.end, $0.start) < ($1.end, $1.start) }
-        var spent = Duration.zero
-        return outages.map { outage in
-            spent += outage.downtime
-            return AvailabilityReport.ErrorBudgetSpentByOutage(
-                from: outage.start.description,
-                to: outage.end.description,
-                secondsSpent: spent.seconds
-            )
+    private static func spending(_ downtime: [TimeRange]) -> [AvailabilityReport.ErrorBudgetSpentByOutage] {
+        var sum = Duration.zero
+        return downtime.sorted { ($0.end, $0.start) < ($1.end, $1.start) }.map { time in
+            sum += time.duration
+            return .init(from: time.start.description, to: time.end.description, secondsSpent: sum.seconds)
         }
     }
 
     private func burnRates(
-        _ objective: AvailabilitySLO,
+        _ named: WorkloadSLO,
         at end: Instant,
-        timesOfWorkloads: (TimeRange) -> [CountedTime]
+        _ outages: [RecordedOutage]
     ) -> [AvailabilityReport.BurnRate] {
+        let objective = named.objective
         let windows = Self.burnWindows.filter { $0 < objective.window } + [objective.window]
         return windows.compactMap { length -> AvailabilityReport.BurnRate? in
-            let times = timesOfWorkloads(TimeRange(from: end + (.zero - length), to: end))
+            let window = TimeRange(from: end + (.zero - length), to: end)
+            let times = availability(in: window, outages, where: named.matches).map {
+                $0.countedTime(appliesExclusions: false)
+            }
             let total = times.reduce(CountedTime(), +)
             let judged = objective.appliesTo == .each ? times : [total]
             let rates = judged.compactMap { ErrorBudget(objective, $0.tally, over: $0.lifetime).spentShare }
@@ -106,11 +95,6 @@ extension AvailabilityHistory {
             guard let rate = rates.max(), total.tally.observed > .zero else { return nil }
             return AvailabilityReport.BurnRate(seconds: length.seconds, rate: rate, coverage: total.coverage)
         }
-    }
-
-    private func countedTime(of id: WorkloadID, in window: TimeRange) -> CountedTime {
-        // A workload without a replica count never counts as down, so it adds no time.
-        CountedTime(tally(of: id, in: window), lifetime: existenceInterval(of: id, in: window)?.duration ?? .zero)
     }
 }
 
@@ -123,8 +107,8 @@ extension AvailabilitySLO {
 }
 
 extension AvailabilityReport.ErrorBudgetUsage {
-    fileprivate init(_ objective: AvailabilitySLO, _ tally: AvailabilityTotals, over time: Duration) {
-        let budget = ErrorBudget(objective, tally, over: time)
+    fileprivate init(_ objective: AvailabilitySLO, _ time: CountedTime) {
+        let (tally, budget) = (time.tally, ErrorBudget(objective, time.tally, over: time.lifetime))
         self.init(
             availability: objective.countsPlanned ? tally.availability : tally.availabilityWithoutPlanned,
             secondsAllowed: budget.allowed.seconds,

@@ -3,7 +3,7 @@ import ClusterModel
 
 extension AvailabilityHistory {
     /// What can begin an outage, besides the loss of a node. An earlier entry leads to the later ones.
-    private static let triggers: [OutageReason.Code] = [.rollout, .otherDrain, .podDeleted, .firstStart]
+    private static let triggers: [OutageReason.Code] = [.rollout, .eviction, .otherDrain, .podDeleted, .firstStart]
     /// What keeps a pod from serving.
     private static let podProblems: [OutageReason.Code] = [
         .outOfMemory, .failedPull, .crashLoop, .cannotStart, .unschedulable,
@@ -22,10 +22,15 @@ extension AvailabilityHistory {
         if problems.first?.code == .outOfMemory { problems.removeAll { $0.code == .crashLoop } }
         let main = ownWork(affecting: id, during: outage) ?? trigger(among: seen, of: outage)
         if main != nil || !problems.isEmpty { return [main].compactMap(\.self) + problems }
-        return [seen.first?.reason ?? lossOfNodes(atStartOf: outage, of: id) ?? .unknown]
+        return [seen.first?.reason ?? lossOfNodes(atStartOf: outage, of: id) ?? unexplained(outage)]
     }
 
-    /// Explains an outage without recorded causes: one that only a probe saw, or one from an older release.
+    /// A step can break connections while all pods stay Ready. Then only a probe sees the outage.
+    func unexplained(_ outage: TimeRange) -> OutageReason {
+        disruptions.failedWork(during: outage).map { OutageReason(.failedMaintenance, subject: $0.node) } ?? .unknown
+    }
+
+    /// Explains an outage without recorded causes: for example, one that only a probe saw.
     private func lossOfNodes(atStartOf outage: TimeRange, of id: WorkloadID) -> OutageReason? {
         var nodes = nodesTurnedNotReady(around: outage.start) ?? []
         if workloads[id]?.dataPoint(at: outage.start)?.isDown != true {
@@ -82,8 +87,8 @@ extension AvailabilityHistory {
     }
 
     private func ownWork(affecting id: WorkloadID, during outage: TimeRange) -> OutageReason? {
-        if let subject = disruptions.failedMaintenance(affecting: id, during: outage) {
-            return OutageReason(.failedMaintenance, subject: subject)
+        if let failure = disruptions.failedMaintenance(affecting: id, during: outage) {
+            return OutageReason(.failedMaintenance, subject: failure.node)
         }
         if let cause = disruptions.cause(of: id, at: outage.start) {
             return OutageReason(.eviction, subject: cause.node)

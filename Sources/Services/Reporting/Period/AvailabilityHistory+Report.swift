@@ -81,14 +81,13 @@ extension AvailabilityHistory {
         _ outages: [RecordedOutage]
     ) -> AvailabilityReport {
         let window = window(of: period)
-        let tallies = chosenWorkloads(focus, in: window).map { (id: $0, tally: tally(of: $0, in: window)) }
+        let members = availability(in: window, outages, where: focus.includes(workload:))
         let seen = probes(in: window, about: focus)
         let nodes = chosenNodes(focus).compactMap { node($0, in: window) }
-        let parts = focus.isNode ? nodes.map { tally(ofNode: $0.node, in: window) } : tallies.map(\.tally)
+        let parts = focus.isNode ? nodes.map { tally(ofNode: $0.node, in: window) } : members.map(\.tally)
         let incidents = self.incidents(of: outages, about: focus).filter { $0.time.intersection(window) != nil }
         let judged = judgedTime(in: window, about: focus)
-        let outagesByWorkload = outages.byWorkload
-        let workloads = tallies.map { workload($0.id, $0.tally, in: window, outagesByWorkload[$0.id] ?? [], incidents) }
+        let workloads = members.map { workload($0, incidents) }
         return AvailabilityReport(
             madeBy: madeBy,
             cluster: cluster,
@@ -111,28 +110,19 @@ extension AvailabilityHistory {
             observation: observation(in: window),
             missingRuns: missingRuns > 0 ? missingRuns : nil,
             controlPlane: seen.first(where: \.isControlPlane),
-            objectives: objectives.compactMap { objective($0, about: focus, in: window, outages, outagesByWorkload) },
+            objectives: objectives.compactMap { objective($0, about: focus, in: window, of: period, outages) },
             workloads: sorted(workloads),
             probes: seen.filter { !$0.isControlPlane },
             nodes: nodes,
             zones: zones(of: nodes, in: window),
             runs: runs(in: window, about: focus),
             steps: steps(in: window, about: focus),
-            contracted: focus.isEverything ? contracted(objectives, in: window, zone: period.zone, outages) : nil,
-            felt: felt(in: window, about: focus, outages, Dictionary(uniqueKeysWithValues: tallies.map { ($0, $1) }))
+            contracted: focus.isEverything ? contracted(objectives, in: window, zone: period.zone, outages) : nil
         )
     }
 
     private func window(of period: ReportPeriod) -> TimeRange {
         TimeRange(from: period.interval.start, to: max(period.interval.start, min(period.interval.end, now)))
-    }
-
-    private func chosenWorkloads(_ focus: ReportScope, in window: TimeRange) -> [WorkloadID] {
-        switch focus {
-        case .everything: knownWorkloads.filter { hasRecords($0, in: window) }
-        case .workloads(let matches): knownWorkloads.filter { matches($0) && hasRecords($0, in: window) }
-        case .nodes: []
-        }
     }
 
     private func chosenNodes(_ focus: ReportScope) -> [String] {

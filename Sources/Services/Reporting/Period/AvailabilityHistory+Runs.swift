@@ -22,7 +22,7 @@ extension AvailabilityHistory {
 
     private static func step(
         _ name: String,
-        _ times: [NodeTimeline.PlaybookStepTiming]
+        _ times: [NodeTimeline.StepTiming]
     ) -> AvailabilityReport.PlaybookStepStatistics {
         let lengths = times.map(\.interval.duration).sorted()
         return AvailabilityReport.PlaybookStepStatistics(
@@ -42,27 +42,23 @@ extension ReportScope {
 
     var isEverything: Bool { if case .everything = self { true } else { false } }
 
+    func includes(workload id: WorkloadID) -> Bool {
+        switch self {
+        case .everything: true
+        case .nodes: false
+        case .workloads(let matches): matches(id)
+        }
+    }
+
     func includes(node: String) -> Bool { if case .nodes(let names) = self { names.contains(node) } else { true } }
 
     /// True if the report covers this eviction or deletion of a pod. A report can be limited to one node or to some
     /// workloads.
-    func includes(_ event: RunEvent, _ owners: PodOwnerResolver) -> Bool {
+    func includes(_ pod: PodID, on node: String, _ owners: PodOwnerResolver) -> Bool {
         switch self {
         case .everything: true
-        case .nodes(let names): event.node.map(names.contains) == true
-        case .workloads(let matches): event.movedPod.flatMap(owners.owner(of:)).map(matches) ?? false
-        }
-    }
-}
-
-extension RunEvent {
-    /// The pod of an eviction or deletion event, whether the API server accepted or refused the request.
-    fileprivate var movedPod: PodID? {
-        switch self {
-        case .evictionAdmitted(_, let pod, _), .deletionAdmitted(_, let pod, _, _),
-            .evictionRefused(_, let pod, _, _, _):
-            pod
-        default: nil
+        case .nodes(let names): names.contains(node)
+        case .workloads(let matches): owners.owner(of: pod).map(matches) ?? false
         }
     }
 }

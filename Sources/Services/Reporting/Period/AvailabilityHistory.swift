@@ -18,9 +18,6 @@ package struct AvailabilityHistory: Sendable {
         package var nextCordons: [String: Instant] = [:]
         /// False if no process is executing the run.
         package var isActive = true
-        /// True for a manual drain of one node, without a plan.
-        package var isManualDrain: Bool { plan.request.awaitsUncordon }
-
         package init(run: RunMetadata, plan: Plan, events: [TimestampedRunEvent], samples: [RunHealthSample]) {
             self.run = run
             self.plan = plan
@@ -28,18 +25,20 @@ package struct AvailabilityHistory: Sendable {
             self.samples = samples
         }
 
-        /// Returns the interval from the run's start to its end, or to `now` if it is still running.
-        package func interval(now: Instant) -> TimeRange {
-            RunTimeSpan(of: run, events: events, samples: samples, now: now, isActive: isActive).interval
+        /// Reads all events, so a caller should keep the result.
+        package var timeline: RunTimeline {
+            RunTimeline(run, plan, events: events, hasProcess: isActive, signsOfLife: samples.map(\.at))
         }
 
         /// Returns the run's interval. For a manual drain, the interval lasts until the uncordon, because a person
         /// works on the node until then.
         package func maintenanceInterval(now: Instant) -> TimeRange {
-            let interval = interval(now: now)
-            if !isManualDrain { return interval }
-            let back = events.last { if case .uncordoned = $0.event { true } else { false } }?.at
-            return TimeRange(from: interval.start, to: max(interval.end, back ?? now))
+            let timeline = timeline
+            var interval = timeline.interval(now: now)
+            guard timeline.isManualDrain else { return interval }
+            let back = timeline.nodes(now: now).first?.outOfServicePeriods.last?.interval.end
+            interval.end = max(interval.end, back ?? now)
+            return interval
         }
     }
 
@@ -58,9 +57,7 @@ package struct AvailabilityHistory: Sendable {
     /// The intervals in which runs had any node out of service. Each interval is slightly extended, because it is
     /// compared with times from other clocks.
     private let outOfServiceIntervals: [TimeRange]
-    /// The times when the control plane might have been in maintenance. An API server node or etcd node was out of
-    /// service, or work between waves was running.
-    let controlPlaneMaintenance: [TimeRange]
+    let controlPlane: ControlPlaneHistory
     /// The out-of-service periods of each node, by node name.
     private let outOfServiceByNode: [String: [NodeCordonPeriod]]
     /// For each workload, the intervals in which runs disrupted the workload by evicting its pods.
@@ -111,9 +108,7 @@ package struct AvailabilityHistory: Sendable {
             .union
         let cordons = NodeCordonPeriod.all(accounts, watch.schedulable, now: now)
         outOfServiceByNode = cordons
-        controlPlaneMaintenance =
-            accounts.flatMap(\.controlPlaneMaintenance).map { $0.extended(by: VoluntaryDisruptions.clockTolerance) }
-            .union
+        controlPlane = ControlPlaneHistory(self.probeHistory, accounts, now: now)
         observedIntervals = (watch.observedPeriods + accounts.flatMap(\.observedIntervals)).union
         nodes = watch.nodes
         let watchedLosses: [(at: Instant, node: String)] = watch.nodes.flatMap { node, seen in
@@ -129,7 +124,12 @@ package struct AvailabilityHistory: Sendable {
         let (workloads, budgets, selections) = Self.merged(watch, accounts)
         self.workloads = workloads
         self.budgets = budgets
-        disruptions = VoluntaryDisruptions(accounts, workloads, recordedCauses: watch.causes)
+        disruptions = VoluntaryDisruptions(
+            accounts,
+            workloads,
+            recordedCauses: watch.causes,
+            apiOutages: controlPlane.outages
+        )
         for (budget, selected) in selections.sorted(by: { $0.key < $1.key }) {
             for workload in selected { budgetsByWorkload[workload, default: []].append(budget) }
         }
@@ -224,14 +224,13 @@ package struct AvailabilityHistory: Sendable {
     /// has no duration.
     func listedRuns(in window: TimeRange) -> [RunAvailabilityData] {
         if let onlyRun { return runs.filter { $0.run.id == onlyRun } }
-        return runs.filter { !$0.isCordonOnly }.filter {
-            $0.window.interval.intersection(window) != nil || window.containsInstant($0.window.interval.start)
+        return runs.filter { !$0.timeline.isCordonOnly }.filter {
+            $0.interval.intersection(window) != nil || window.containsInstant($0.interval.start)
         }
     }
 
-    /// Returns the workload's availability figures for the time range `window`. Only the time in which the workload
-    /// existed is counted.
-    func tally(of id: WorkloadID, in window: TimeRange) -> AvailabilityTotals {
+    /// Returns the workload's figures by its pods alone. Only the time in which the workload existed is counted.
+    func tallyOfPods(of id: WorkloadID, in window: TimeRange) -> AvailabilityTotals {
         AvailabilityTotals(
             own: workloads[id],
             budgets: budgetsByWorkload[id, default: []].compactMap { budgets[$0] },
@@ -273,16 +272,4 @@ package struct AvailabilityHistory: Sendable {
 
     /// Returns the periods in which the node was cordoned.
     func outOfServiceIntervals(of node: String) -> [NodeCordonPeriod] { outOfServiceByNode[node, default: []] }
-}
-
-extension [TimestampedRunEvent] {
-    /// True if the events only cordon and uncordon a node.
-    package var isCordonOnly: Bool {
-        allSatisfy { entry in
-            switch entry.event {
-            case .cordoned, .uncordoned, .finished: true
-            default: false
-            }
-        }
-    }
 }

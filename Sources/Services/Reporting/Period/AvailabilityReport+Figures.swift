@@ -94,7 +94,7 @@ extension AvailabilityReport {
         package var burnRates: [BurnRate]
         /// The consumption of the error budget, outage by outage.
         package var spending: [ErrorBudgetSpentByOutage]
-        /// True if the objective was met, with every outage counted. Nil if too little was observed.
+        /// The verdict, after exclusions like `availability` and the budgets. Nil if too little was observed.
         package var isMet: Bool?
         package var appliesTo: AvailabilitySLO.AppliesTo
         /// The result with every outage.
@@ -103,13 +103,17 @@ extension AvailabilityReport {
         package var afterExclusions: ObjectiveOutcome?
         /// The name from the settings, for people.
         package var name: String?
-        /// The result that the pages show. All figures above count only Ready pods.
-        package var felt: FeltResult
+        /// The workloads whose pods were observed, as `NAMESPACE/NAME`.
+        package var byPods: [String]
+        /// The workloads that a probe has checked.
+        package var byProbes: [String]
+        /// The downtime that counts, but lies before the report's period. The objective's window can be longer.
+        package var secondsSpentBefore: Double
 
         private enum CodingKeys: String, CodingKey {
             case workload, workloads, target, windowSeconds, from, to, plannedCounts, availability, counted,
                 withPlanned, withoutPlanned, secondsUnobserved, coverage, burnRates, spending, appliesTo, measured,
-                afterExclusions, name, felt
+                afterExclusions, name, byPods, byProbes, secondsSpentBefore
             case isMet = "kept"
         }
     }

@@ -15,24 +15,6 @@ extension AvailabilityReport {
         package var workloads: [WorkloadOutcome]
     }
 
-    /// The result of an objective by all outages that the incidents list, those of pods and those of probes.
-    package struct FeltResult: Hashable, Sendable, Codable {
-        package var measured: ObjectiveOutcome
-        /// Nil if notes exclude no outage.
-        package var afterExclusions: ObjectiveOutcome?
-        package var coverage: Double?
-        /// The workloads whose pods were observed, as `NAMESPACE/NAME`.
-        package var byPods: [String]
-        /// The workloads that a probe has checked.
-        package var byProbes: [String]
-        /// The downtime that counts, but lies before the report's period. The objective's window can be longer.
-        package var secondsSpentBefore: Double
-        /// Nil in the report of an earlier release.
-        package var burnRates: [BurnRate]?
-        /// The use of the error budget that counts, outage by outage. Nil in the report of an earlier release.
-        package var spending: [ErrorBudgetSpentByOutage]?
-    }
-
     /// The headline, the incidents and the calendar of the workloads that have an objective.
     package struct Contracted: Hashable, Sendable, Codable {
         package struct Before: Hashable, Sendable, Codable { package var overall: Overall }
@@ -84,8 +66,6 @@ extension AvailabilityReport {
 
 extension AvailabilityReport.SLOResult {
     /// The result that counts for the contract.
-    package var outcome: AvailabilityReport.ObjectiveOutcome { felt.afterExclusions ?? felt.measured }
-    /// The result as releases up to 2516fdf3 have judged it.
-    var outcomeByPods: AvailabilityReport.ObjectiveOutcome { afterExclusions ?? measured }
+    package var outcome: AvailabilityReport.ObjectiveOutcome { afterExclusions ?? measured }
     var title: String { name ?? workload }
 }

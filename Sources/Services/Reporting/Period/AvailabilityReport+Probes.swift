@@ -106,31 +106,50 @@ extension AvailabilityReport.ProbeLatency {
 extension AvailabilityReport {
     static func outages(of seen: HealthTimeline, in window: TimeRange, _ maintenance: [TimeRange]) -> [Outage] {
         let planned = seen.plannedOutages(until: window.end, by: maintenance)
-        return seen.outages(in: window).map { outage in
-            Outage(
-                from: outage.start.description,
-                to: outage.end.description,
-                seconds: outage.downtime.seconds,
-                planned: outage.isPlanned(in: planned),
-                over: outage.isOver
-            )
-        }
+        return seen.outages(in: window).map { Outage($0, isPlanned: $0.isPlanned(in: planned)) }
     }
 }
 
 extension AvailabilityHistory {
     func probes(in window: TimeRange, about focus: ReportScope) -> [AvailabilityReport.ProbeStatistics] {
-        probes.compactMap { record in
-            let id = knownWorkloads.first { "\($0.namespace)/\($0.name)" == record.id.workload && workloads[$0] != nil }
-            guard record.timeline.dataPoints.contains(where: { $0.at < window.end }), focus.includes(record.id.workload)
-            else {
-                return nil
+        (probes.filter { !$0.id.isControlPlane } + [ControlPlaneHistory.probe(among: probes)].compactMap(\.self))
+            .compactMap { record in
+                let id = knownWorkloads.first {
+                    "\($0.namespace)/\($0.name)" == record.id.workload && workloads[$0] != nil
+                }
+                guard record.timeline.dataPoints.contains(where: { $0.at < window.end }),
+                    focus.includes(record.id.workload)
+                else {
+                    return nil
+                }
+                let ready = id.map { tallyOfPods(of: $0, in: window) }
+                let planned =
+                    record.id.isControlPlane
+                    ? controlPlane.plannedTime : id.map { plannedOutageIntervals(of: $0) } ?? []
+                var statistics = AvailabilityReport.ProbeStatistics(
+                    record,
+                    in: window,
+                    maintenance: planned,
+                    ready: ready
+                )
+                if record.id.isControlPlane { statistics.outages = statistics.outages.map(withCause(ofAPIOutage:)) }
+                return statistics
             }
-            let ready = id.map { tally(of: $0, in: window) }
-            let planned =
-                record.id.isControlPlane ? controlPlaneMaintenance : id.map { plannedOutageIntervals(of: $0) } ?? []
-            return AvailabilityReport.ProbeStatistics(record, in: window, maintenance: planned, ready: ready)
+    }
+
+    private func withCause(ofAPIOutage original: AvailabilityReport.Outage) -> AvailabilityReport.Outage {
+        guard let start = Instant(text: original.from),
+            let known = controlPlane.outages.first(where: { $0.time.containsInstant(start) })
+        else { return original }
+        var outage = original
+        outage.reasons = [known.reason]
+        guard let run = known.run, let subject = known.reason.subject else { return outage }
+        if known.reason.code == .task {
+            outage.duringTask = AvailabilityReport.TaskDuringOutage(run: run, task: subject)
+        } else {
+            outage.cause = AvailabilityReport.OutageCause(run: run, node: subject)
         }
+        return outage
     }
 }
 

@@ -16,7 +16,7 @@ extension AvailabilityReport {
         package var startedAt: String
         /// The time when the run ended. Nil while the run is in progress.
         package var endedAt: String?
-        package var state: SingleRunReport.Run.State
+        package var state: RunState
         package var reason: LocalizableMessage?
         package var seconds: Double
         package var nodes: Int
@@ -28,7 +28,7 @@ extension AvailabilityReport {
         package var nodesNotReady: [NodeNotReadyPeriod]?
         /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
         package var nodesUnproven: [String]?
-        /// The nodes that are back in service with their steps undone. Nil if there are none.
+        /// The nodes that are back in service without their changes, after an undo or a rollback by hand. Nil if there are none.
         package var nodesUndone: [String]?
         package var evidence: HealthEvidence?
         package var changes: [ChangeOnMachines]?
@@ -66,29 +66,10 @@ extension AvailabilityReport {
         package var finished: Bool
     }
 
-    /// The maintenance of one node, with the duration of each phase in seconds.
-    package struct NodeMaintenance: Hashable, Sendable, Codable {
-        package var node: String
-        package var wave: Int
-        package var state: NodePhase
-        package var outOfService: Double
-        package var drain: Double
-        package var service: Double
-        /// The seconds that the node's reboot took. They are also included in the duration of the maintenance phase.
-        package var reboot: Double
-        package var verify: Double
-        package var `return`: Double
-        package var recovery: Double
-        package var evictions: Int
-        package var spans: [MaintenancePhaseInterval]
-    }
+    package typealias NodeMaintenance = SingleRunReport.Node
 
     package struct MaintenancePhaseInterval: Hashable, Sendable, Codable {
-        package enum MaintenancePhase: String, Hashable, Sendable, Codable, CaseIterable {
-            case drain, service, reboot, verify, `return`, recovery
-        }
-
-        package var part: MaintenancePhase
+        package var part: NodeTimeline.Part
         package var from: String
         package var to: String
     }
@@ -114,43 +95,62 @@ extension RunAvailabilityData {
         about focus: ReportScope,
         _ owners: PodOwnerResolver
     ) -> AvailabilityReport.Run {
-        let moves = events.filter { focus.includes($0.event, owners) }
-        let evicted = SingleRunReport.evictions(moves)
-        let nodeEvents = events.filter { $0.event.node.map(focus.includes(node:)) ?? false }
-        let notices = ReportNoteFromPlaybookStep.all(in: nodeEvents)
+        let evicted =
+            Set(timeline.evictions.admitted.filter { focus.includes($0.pod, on: $0.node, owners) }.map(\.uid))
+            .count + (focus.isEverything ? timelines.reduce(0) { $0 + $1.restoredEvictions } : 0)
+        let notices = ReportNoteFromPlaybookStep.all(in: timeline, on: focus.includes(node:))
+        let undone = timelines.filter(\.isUndone).map(\.name)
         return AvailabilityReport.Run(
             id: run.id,
-            purpose: isManualDrain
-                ? "drain \(timelines.first?.name ?? "")" : plan.request.purpose.reportText,
+            purpose: timeline.isManualDrain ? "drain \(timelines.first?.name ?? "")" : plan.request.purpose.reportText,
             label: plan.request.trialOrRollback == nil ? nil : plan.request.title,
             startedBy: run.startedBy,
-            approvals: events.approvals,
+            approvals: approvals,
             startedAt: run.startedAt.description,
-            endedAt: window.endedAt?.description,
-            state: window.state,
-            reason: window.reason,
-            seconds: window.interval.duration.seconds,
+            endedAt: endedAt,
+            state: timeline.state,
+            reason: timeline.reason,
+            seconds: interval.duration.seconds,
             nodes: timelines.count,
-            returned: timelines.count { $0.state == .returned || $0.state == .recovered },
-            failed: timelines.count { $0.state == .failed },
-            skippedNodes: SkippedNodeEntry.all(of: plan, events).filter { focus.includes(node: $0.node) },
+            returned: timelines.count(where: \.isMaintained),
+            failed: timelines.count { $0.phase == .failed },
+            skippedNodes: skippedNodes.filter { focus.includes(node: $0.node) },
             nodesNotReady: nodesNotReady(about: focus),
             nodesUnproven: timelines.unprovenNodes,
-            nodesUndone: timelines.undoneNodes,
-            evidence: HealthEvidence(events),
-            changes: ChangeOnMachines.all(in: nodeEvents),
+            nodesUndone: undone.isEmpty ? nil : undone,
+            evidence: HealthEvidence(timeline),
+            changes: ChangeOnMachines.all(in: timeline, on: focus.includes(node:)),
             notices: notices.isEmpty ? nil : notices,
             evictions: evicted,
-            refusals: moves.count { if case .evictionRefused = $0.event { true } else { false } },
+            refusals: timeline.evictions.refused.count { focus.includes($0.pod, on: $0.node, owners) },
             retries: timelines.flatMap(\.stepTimes).reduce(0) { $0 + max(0, $1.report.attempts - 1) },
-            secondsWaiting: timeBetweenWaves.seconds,
-            nodeMeanTimeOut: ReliabilityMetrics.mean(timelines.filter(\.wasCordoned).map(\.outOfService))?.seconds,
-            movesPerPod: window.state == .finished && focus.isEverything
-                ? SingleRunReport.movesPerPod(plan, evicted) : nil,
-            waves: waves,
+            secondsWaiting: timeline.waves.gaps.subtracting(taskPeriods).duration.seconds,
+            nodeMeanTimeOut: timelines.meanTimeOutOfService,
+            movesPerPod: focus.isEverything ? movesPerPod(evictions: evicted) : nil,
+            waves: timeline.waves.all.map {
+                AvailabilityReport.Wave(
+                    number: $0.number,
+                    from: "\($0.start)",
+                    to: "\($0.end ?? interval.end)",
+                    finished: $0.end != nil
+                )
+            },
             maintenances: timelines.map(\.reportEntry),
             tasks: taskSummaries(about: focus)
         )
+    }
+
+    var endedAt: String? { timeline.state.isActive ? nil : interval.end.description }
+    var skippedNodes: [SkippedNodeEntry] { plan.blockedNodes + nodeTimelines.skippedEntries }
+
+    var approvals: [RunApproval]? {
+        let all = timeline.processes.sessions.flatMap { $0.record.approvals ?? [] }.withoutRepeats
+        return all.isEmpty ? nil : all
+    }
+
+    func movesPerPod(evictions: Int) -> Double? {
+        let pods = Set(plan.waves.flatMap { $0.moves.map(\.pod) }).count
+        return timeline.state == .finished && pods > 0 ? Double(evictions) / Double(pods) : nil
     }
 
     func taskSummaries(about focus: ReportScope) -> [BetweenWavesTaskSummary]? {
@@ -158,87 +158,60 @@ extension RunAvailabilityData {
     }
 
     func nodesNotReady(about focus: ReportScope) -> [NodeNotReadyPeriod]? {
-        let periods = NodeNotReadyPeriod.all(in: events, until: window.interval.end)
-            .filter { focus.includes(node: $0.node) }
+        let periods = timeline.remarks.notReady.filter { focus.includes(node: $0.node) }.map { period in
+            NodeNotReadyPeriod(
+                node: period.node,
+                from: period.start.description,
+                to: period.end?.description,
+                seconds: TimeRange(from: period.start, to: period.end ?? interval.end).duration.seconds,
+                message: period.message,
+                inMaintenance: period.inMaintenance
+            )
+        }
         return periods.isEmpty ? nil : periods
     }
 
     /// The times at which nodes became NotReady outside their maintenance.
     var notReadyTransitions: [(at: Instant, node: String)] {
-        events.compactMap { entry in
-            if case .nodeNotReady(let node, _, inMaintenance: false) = entry.event { (entry.at, node) } else { nil }
-        }
+        timeline.remarks.notReady.filter { !$0.inMaintenance }.map { ($0.start, $0.node) }
+    }
+}
+
+extension [NodeTimeline] {
+    /// The nodes that are back in service, but have not yet shown that they can start a pod. Nil if there are none.
+    var unprovenNodes: [String]? {
+        let names = filter { $0.awaitsFirstPod && $0.isMaintained }.map(\.name)
+        return names.isEmpty ? nil : names
     }
 
-    private var waves: [AvailabilityReport.Wave] {
-        var waves: [AvailabilityReport.Wave] = []
-        for entry in events {
-            switch entry.event {
-            case .waveAdmitted(let number, _) where waves.last?.number != number:
-                waves.append(
-                    AvailabilityReport.Wave(
-                        number: number,
-                        from: entry.at.description,
-                        to: window.interval.end.description,
-                        finished: false
-                    )
-                )
-            case .waveFinished(let number):
-                guard let index = waves.lastIndex(where: { $0.number == number }) else { continue }
-                waves[index].to = entry.at.description
-                waves[index].finished = true
-            default: break
-            }
-        }
-        return waves
-    }
-
-    /// The total length of the gaps between waves. Time does not count if the run was stopped, or was executing a
-    /// `BetweenWavesTask`.
-    private var timeBetweenWaves: Duration {
-        var since: Instant?
-        var sum = Duration.zero
-        for entry in events {
-            switch entry.event {
-            case .waveFinished: since = entry.at
-            case .waveAdmitted:
-                if let begun = since {
-                    let gap = TimeRange(from: begun, to: max(begun, entry.at))
-                    sum += entry.at.since(begun) - taskPeriods.compactMap { $0.intersection(gap) }.duration
-                }
-                since = nil
-            // The run is resumed. The time while it was stopped must not count as waiting between waves.
-            case .resumed: since = since.map { _ in entry.at }
-            default: break
-            }
-        }
-        return sum
+    var meanTimeOutOfService: Double? {
+        ReliabilityMetrics.mean(filter { !$0.outOfServicePeriods.isEmpty }.map(\.outOfService))?.seconds
     }
 }
 
 extension NodeTimeline {
-    fileprivate var reportEntry: AvailabilityReport.NodeMaintenance {
-        let node = summary
-        return AvailabilityReport.NodeMaintenance(
+    var summary: SingleRunReport.Node {
+        SingleRunReport.Node(
             node: name,
-            wave: wave,
-            state: state,
-            outOfService: node.outOfService,
-            drain: node.drain,
-            service: node.service,
-            reboot: node.reboot,
-            verify: node.verify,
-            return: node.return,
-            recovery: node.recovery,
-            evictions: node.evictions,
-            spans: spans.map {
-                AvailabilityReport.MaintenancePhaseInterval(
-                    part: $0.part,
-                    from: $0.interval.start.description,
-                    to: $0.interval.end.description
-                )
-            }
+            wave: place.wave,
+            state: phase,
+            outOfService: outOfService.seconds,
+            drain: duration(of: .drain).seconds,
+            service: (duration(of: .service) + duration(of: .reboot) + duration(of: .verify)).seconds,
+            reboot: duration(of: .reboot).seconds,
+            verify: duration(of: .verify).seconds,
+            return: duration(of: .return).seconds,
+            recovery: duration(of: .recovery).seconds,
+            evictions: evictedPodsByUID.count + restoredEvictions,
+            steps: steps
         )
+    }
+
+    fileprivate var reportEntry: AvailabilityReport.NodeMaintenance {
+        var node = summary
+        node.steps = nil
+        node.spans = spans.map { .init(part: $0.part, from: "\($0.interval.start)", to: "\($0.interval.end)") }
+        return node
     }
 }
 

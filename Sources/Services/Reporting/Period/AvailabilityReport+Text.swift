@@ -19,22 +19,30 @@ extension AvailabilityReport {
         return parts.isEmpty ? nil : parts.joined(separator: ", ")
     }
 
-    /// The outages of all workloads by their pods, the longest first.
+    /// The outages of all workloads, the longest first.
     var outages: [(workload: String, outage: Outage)] {
         workloads.flatMap { workload in workload.outages.map { (workload: workload.workload, outage: $0) } }
             .sorted { ($1.outage.seconds, $0.outage.from) < ($0.outage.seconds, $1.outage.from) }
     }
 
-    var outagesByPodsAndProbes: [(workload: String, outage: Outage)] {
-        outages + probes.flatMap { probe in probe.outages.map { (probe.workload, $0) } }
+    /// The time in which any workload was down, without the outages that began before the run's work.
+    package var secondsDownDuringRun: Double {
+        let (before, own) = outagesAroundFirstChange
+        if before.isEmpty { return overall.measured.secondsDown }
+        let ranges = own.compactMap { outage -> TimeRange? in
+            guard let from = Instant(text: outage.from), let to = Instant(text: outage.to) else { return nil }
+            return TimeRange(from: from, to: to)
+        }
+        // A range can include time without data, which is no downtime.
+        return min(ranges.union.duration.seconds, own.reduce(0) { $0 + $1.seconds })
     }
 
     /// The outages that began before the run cordoned its first node or started its first task, and the later ones.
     /// The run has not caused the first.
     var outagesAroundFirstChange: (before: [(workload: String, outage: Outage)], after: [Outage]) {
-        let cordons = run?.maintenances.flatMap { $0.spans.map(\.from) } ?? []
+        let cordons = run?.maintenances.flatMap { $0.spans?.map(\.from) ?? [] } ?? []
         let taskStarts = run?.tasks?.compactMap(\.startedAt) ?? []
-        let (firstChange, all) = ((cordons + taskStarts).min() ?? period.to, outagesByPodsAndProbes)
+        let (firstChange, all) = ((cordons + taskStarts).min() ?? period.to, outages)
         return (all.filter { $0.outage.from <= firstChange }, all.map(\.outage).filter { $0.from > firstChange })
     }
 }
@@ -70,23 +78,23 @@ extension AvailabilityReport.Run {
         purpose == "service" ? "Maintenance" : purpose.prefix(1).uppercased() + purpose.dropFirst()
     }
 
-    /// The run's state, named as in the output of `evenkeel status`.
-    var stateLabel: String {
-        switch state {
-        case .interrupted: reason == SingleRunReport.Run.State.aborted ? "aborted" : "paused"
-        case .finished, .halted, .running, .crashed: state.rawValue
-        }
-    }
-
     /// The number of the run's nodes, including the skipped ones.
     var totalNodeCount: Int { Set(skippedNodes.map(\.node)).subtracting(maintenances.map(\.node)).count + nodes }
 
+    /// The nodes that are maintained, or needed nothing.
+    var doneNodeCount: Int {
+        let skipped = Set(skippedNodes.map(\.node))
+        return returned + maintenances.count { $0.state == .skipped && !skipped.contains($0.node) }
+    }
+
     /// The run's result and progress, such as `Upgrade to v1.36.2 halted: 6 of 11 nodes done`.
     var headline: ReportText {
-        let progress = (tasks ?? []).progressText(nodesDone: returned, nodesTotal: totalNodeCount).split(separator: " ")
+        let progress = (tasks ?? []).progressText(nodesDone: doneNodeCount, nodesTotal: totalNodeCount).split(
+            separator: " "
+        )
         let template = progress.map { Int($0) == nil ? String($0) : "…" }.joined(separator: " ")
         let numbers = progress.filter { Int($0) != nil }.map { ReportText.verbatim(String($0)) }
-        return .words("… …: \(template) done", [.message(title), .words(stateLabel)] + numbers)
+        return .words("… …: \(template) done", [.message(title), .words(state.rawValue)] + numbers)
     }
 
     /// The skipped nodes and tasks.
@@ -95,7 +103,7 @@ extension AvailabilityReport.Run {
     /// A text that names the unfinished nodes and tasks of a run that stopped early. They were in progress or had
     /// failed. Nil if there are none.
     var unfinishedText: ReportText? {
-        if [.finished, .running].contains(state) { return nil }
+        if state == .finished || state.isActive { return nil }
         let nodes = maintenances.filter { ![.returned, .recovered, .skipped, .pending].contains($0.state) }.map(\.node)
         let open = nodes + (tasks ?? []).filter(\.needsAttention).map(\.label)
         return open.isEmpty ? nil : "not done: \(ReportText.names(open, limit: 3))"
@@ -113,6 +121,9 @@ extension AvailabilityReport.Run {
     /// Returns the label of a node's state. After the run has ended, a node that was in progress shows as "not done".
     func nodeStateLabel(for service: AvailabilityReport.NodeMaintenance) -> String {
         let isInProgress = [.admitted, .draining, .inMaintenance, .verifying, .returning].contains(service.state)
-        return isInProgress && state != .running ? "not done" : service.state.label
+        if [.returned, .recovered].contains(service.state), nodesUndone?.contains(service.node) == true {
+            return "rolled back"
+        }
+        return isInProgress && !state.isActive ? "not done" : service.state.label
     }
 }

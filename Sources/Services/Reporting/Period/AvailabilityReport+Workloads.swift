@@ -36,7 +36,7 @@ extension AvailabilityReport {
         /// The nodes that became NotReady when the outage began. Nil if there were none, or if Evenkeel caused the
         /// outage.
         package var nodesNotReady: [String]?
-        /// Why the workload was down, the main reason first. Nil for the outage of a node or of a probe.
+        /// Why the workload was down, the main reason first. Nil for the outage of a node or of a workload's probe.
         package var reasons: [OutageReason]?
         /// The ID of the incident that the workload's outage belongs to.
         package var incident: String?
@@ -81,36 +81,34 @@ extension AvailabilityHistory {
     /// If a workload's readiness timeline has more entries than this, the report merges consecutive short entries.
     static let readinessLimit = 2000
 
-    /// - Parameters:
-    ///   - whole: the workload's outages by its pods, also those outside `window`.
-    ///   - incidents: the incidents of the report.
-    func workload(
-        _ id: WorkloadID,
-        _ tally: AvailabilityTotals,
-        in window: TimeRange,
-        _ whole: [RecordedOutage],
-        _ incidents: [RecordedIncident]
-    ) -> AvailabilityReport.Workload {
-        let clipped =
-            workloads[id].map { AvailabilityReport.outages(of: $0, in: window, plannedOutageIntervals(of: id)) } ?? []
-        let inside = whole.filter { !$0.down.clipped(to: $0.seen).clipped(to: window).isEmpty }
-        let figures = AvailabilityReport.AvailabilityStatistics(tally)
+    /// - Parameter incidents: the incidents of the report.
+    func workload(_ member: WorkloadAvailability, _ incidents: [RecordedIncident]) -> AvailabilityReport.Workload {
+        let (id, window) = (member.id, member.window)
+        let figures = AvailabilityReport.AvailabilityStatistics(member.tally)
         let steps = figures.wasAffected ? readiness(of: id, in: window) : []
+        let rest = member.countedTime(appliesExclusions: true)
+        let afterExclusions = AvailabilityReport.FiguresAfterExclusions(
+            secondsExcluded: member.downtime.excluded.duration.seconds,
+            secondsDown: rest.tally.downtime.seconds,
+            outages: rest.tally.outages,
+            availability: MinimumMonitoredTimeCheck.isEnough(rest.coverage) ? rest.tally.availability : nil
+        )
         return AvailabilityReport.Workload(
-            workload: "\(id.namespace)/\(id.name)",
+            workload: id.qualifiedName,
             kind: id.kind,
             budgets: budgetsByWorkload[id, default: []].map(\.description),
             figures: figures,
-            outages: zip(clipped, inside).map { entry, outage in
-                var entry = withCause(entry, of: id)
-                entry.reasons = reasons(of: outage)
-                entry.incident = incidents.containing(outage.seen.start)?.id.description
-                entry.note = outage.note
+            outages: member.episodes.map { episode in
+                var entry = withCause(AvailabilityReport.Outage(episode.outage, isPlanned: episode.isPlanned), of: id)
+                let known = episode.sources.flatMap(reasons(of:)).filter { $0.code != .unknown }.withoutRepeats
+                entry.reasons = known.isEmpty ? [.unknown] : known
+                entry.incident = incidents.containing(episode.sources[0].seen.start)?.id.description
+                entry.note = episode.sources.lazy.compactMap(\.note).first
                 return entry
             },
             readiness: figures.wasAffected ? Self.mergeShortSteps(steps, until: window.end) : nil,
             readinessJoined: steps.count > Self.readinessLimit ? true : nil,
-            afterExclusions: AvailabilityReport.FiguresAfterExclusions(tally, inside, in: window)
+            afterExclusions: member.downtime.excluded.isEmpty ? nil : afterExclusions
         )
     }
 
@@ -167,6 +165,36 @@ extension AvailabilityHistory {
             joined[joined.count - 1] = (last.length + length, state)
         }
         return joined.map(\.state)
+    }
+}
+
+extension AvailabilityReport.Outage {
+    init(_ outage: Outage, isPlanned: Bool) {
+        self.init(
+            from: "\(outage.start)",
+            to: "\(outage.end)",
+            seconds: outage.downtime.seconds,
+            planned: isPlanned,
+            over: outage.isOver
+        )
+    }
+}
+
+extension AvailabilityReport {
+    /// The workloads that were down or below their PDB, with their paths in the JSON.
+    var affectedWorkloads: [(path: String, row: Workload)] {
+        workloads.withPaths("workloads").filter(\.row.figures.wasAffected)
+    }
+
+    /// The other workloads, apart by whether they have data.
+    var unaffectedWorkloads: (healthy: [Workload], withoutData: [Workload]) {
+        let others = workloads.filter { !$0.figures.wasAffected }
+        func hasData(_ workload: Workload) -> Bool {
+            let isSeenByBudgets =
+                workload.figures.coverage == nil && workload.figures.secondsUnobserved < period.seconds
+            return workload.figures.secondsObserved > 0 || isSeenByBudgets
+        }
+        return (others.filter(hasData), others.filter { !hasData($0) })
     }
 }
 

@@ -50,8 +50,6 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     package var previous: PreviousPeriod?
     /// Nil without objectives, and in a report on one run, or on chosen workloads or nodes.
     package var contracted: Contracted?
-    /// Nil in the report of an earlier release. `workloads` and `totals` count only Ready pods.
-    package var felt: Felt?
     /// What an auditor asks for each node. Nil unless the user asks for it.
     package var evidence: [NodeEvidence]?
 
@@ -99,7 +97,7 @@ package struct AvailabilityReport: Hashable, Sendable, Codable {
     private enum CodingKeys: String, CodingKey {
         case apiVersion, kind, cluster, customer, contract, period, totals, changes, observation, missingRuns,
             controlPlane, objectives, workloads, probes, nodes, zones, runs, steps, orchestrator, overall, incidents,
-            days, maintained, madeBy, vendor, contracted, evidence, felt
+            days, maintained, madeBy, vendor, contracted, evidence
         case previous = "before"
     }
 }

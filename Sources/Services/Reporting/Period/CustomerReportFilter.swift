@@ -1,4 +1,5 @@
 import ClusterModel
+import Rollout
 
 /// Removes from a report what it says about the workloads of the cluster's other tenants.
 package struct CustomerReportFilter {

@@ -1,5 +1,6 @@
 import Availability
 import ClusterModel
+import Rollout
 
 /// A period in which a node was out of service, from its cordon to its uncordon. The cordon can come from Evenkeel, a
 /// user or another tool.
@@ -64,10 +65,14 @@ struct NodeCordonPeriod {
         in run: RunAvailabilityData,
         _ cordonStates: HealthTimeline?
     ) {
-        self.init(interval: recordedCordon.interval, isMaintenance: !run.isCordonOnly, failed: recordedCordon.failed)
+        self.init(
+            interval: recordedCordon.interval,
+            isMaintenance: !run.timeline.isCordonOnly,
+            failed: recordedCordon.failed
+        )
         isCounted = isMaintenance && recordedCordon.countsAsMaintenance
-        let end = run.window.interval.end
-        if !run.isManualDrain { maintenanceInterval.end = min(maintenanceInterval.end, end) }
+        let end = run.interval.end
+        if !run.timeline.isManualDrain { maintenanceInterval.end = min(maintenanceInterval.end, end) }
         if recordedCordon.isOver || interval.end <= end { return }
         knownCordonedUntil = end
         guard let cordonStates else { return }

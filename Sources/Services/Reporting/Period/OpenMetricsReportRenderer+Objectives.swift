@@ -49,17 +49,6 @@ extension OpenMetricsReportRenderer {
             objectives.flatMap { burnRates($1.burnRates, $0) }
         }
         outcomes(objectives.flatMap { byExclusions($0, $1.measured, $1.afterExclusions) }, &text)
-        let felt = objectives.flatMap { byExclusions($0, $1.felt.measured, $1.felt.afterExclusions) }
-        text.gauge("evenkeel_objective_felt_met", unit: nil, "1 if met by pods and probes, 0 if missed.") {
-            felt.compactMap { labels, outcome in outcome.met.map { (labels, $0 ? 1 : 0) } }
-        }
-        text.gauge("evenkeel_objective_felt_spent_seconds", unit: "seconds", "Downtime by pods and probes.") {
-            felt.map { ($0, $1.secondsSpent) }
-        }
-        text.gauge("evenkeel_objective_felt_burn_rate", unit: nil, "Burn rate of the error budget, by pods and probes.")
-        {
-            objectives.flatMap { burnRates($1.felt.burnRates ?? [], $0) }
-        }
     }
 
     /// A rate from a part of the window is only a lower limit, so a low one says nothing and is left out.

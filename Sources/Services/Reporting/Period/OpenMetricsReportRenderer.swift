@@ -1,3 +1,5 @@
+import Rollout
+
 /// A period's report as OpenMetrics text, for Prometheus's textfile collector or a scrape.
 package enum OpenMetricsReportRenderer {
     package static func render(_ report: AvailabilityReport) -> String {

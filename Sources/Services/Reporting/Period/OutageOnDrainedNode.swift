@@ -81,38 +81,13 @@ extension RunAvailabilityData {
     }
 
     private var workOnNodes: [WorkOnNode] {
-        var ongoing: [String: WorkOnNode] = [:]
-        var ended: [WorkOnNode] = []
-        for (index, entry) in events.enumerated() {
-            var ends: [String] = []
-            var end = entry.at
-            switch entry.event {
-            case .drained(let node), .rebooting(let node, _, _):
-                if ongoing[node] == nil {
-                    let time = TimeRange(from: entry.at, to: window.interval.end)
-                    ongoing[node] = WorkOnNode(node: node, time: time, reboots: [])
-                }
-                if case .rebooting = entry.event { ongoing[node]?.reboots.append(entry.at) }
-            case .uncordoned(let node):
-                ends = [node]
-                end = entry.at + VoluntaryDisruptions.clockTolerance
-            case .nodeFailed(let node, _, _), .leftCordoned(let node, _), .skipped(let node, _, _), .retired(let node),
-                .deleted(let node):
-                ends = [node]
-            case .halted, .finished, .aborted: ends = Array(ongoing.keys)
-            // A new process has continued the run. So the old process stopped at the preceding event.
-            case .sessionStarted, .resumed:
-                ends = Array(ongoing.keys)
-                end = events[max(index - 1, 0)].at
-            default: break
-            }
-            for node in ends {
-                guard var work = ongoing.removeValue(forKey: node) else { continue }
-                work.time.end = end
-                ended.append(work)
+        nodeTimelines.flatMap { node in
+            node.workPeriods.map { work in
+                let isUncordon = node.outOfServicePeriods.contains { $0.isOver && $0.interval.end == work.time.end }
+                let time = work.time.extended(by: isUncordon ? VoluntaryDisruptions.clockTolerance : .zero)
+                return WorkOnNode(node: node.name, time: time, reboots: work.reboots)
             }
         }
-        return ended + Array(ongoing.values)
     }
 }
 

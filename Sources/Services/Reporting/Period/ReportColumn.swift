@@ -2,42 +2,26 @@
 struct ReportColumn<Row> {
     /// The column's title and layout in the terminal.
     let terminalColumn: TextTable.Column
-    let cell: (Row) -> TextTable.Cell
     /// The heading on a page, in English.
     let heading: String
-    /// The cell of one row on a page. `path` locates the row in the report's JSON.
-    let pageCell: (Row, _ path: String) -> ReportText
+    /// `path` locates the row in the report's JSON.
+    let cell: (Row, _ path: String) -> ReportText
 }
 
 extension ReportColumn {
-    /// Creates the first column of a table, which shows the name of each row, such as a workload or node name.
+    /// Creates the first column of a table, which says what each row is about.
     static func name(_ title: String, _ heading: String, _ name: @escaping (Row) -> String) -> ReportColumn {
-        ReportColumn(
-            terminalColumn: .name(title),
-            cell: { .init(name($0)) },
-            heading: heading,
-            pageCell: { row, _ in .name(name(row)) }
-        )
+        ReportColumn(terminalColumn: .name(title), heading: heading) { row, _ in .name(name(row)) }
     }
 
     /// Creates a column with a further name, such as a zone. It is omitted if the terminal is too narrow.
     static func extraName(_ title: String, _ heading: String, _ name: @escaping (Row) -> String) -> ReportColumn {
-        ReportColumn(
-            terminalColumn: .left(title, isExtra: true),
-            cell: { .init(name($0)) },
-            heading: heading,
-            pageCell: { row, _ in .name(name(row)) }
-        )
+        ReportColumn(terminalColumn: .left(title, isExtra: true), heading: heading) { row, _ in .name(name(row)) }
     }
 
     /// Creates a column with a fixed English text, which a page translates.
     static func word(_ title: String, _ heading: String, _ word: @escaping (Row) -> String) -> ReportColumn {
-        ReportColumn(
-            terminalColumn: .left(title),
-            cell: { .init(word($0)) },
-            heading: heading,
-            pageCell: { row, _ in .words(word(row)) }
-        )
+        ReportColumn(terminalColumn: .left(title), heading: heading) { row, _ in .words(word(row)) }
     }
 
     /// Creates a column that shows a number.
@@ -54,20 +38,14 @@ extension ReportColumn {
         alarm: TextStyle = .plain,
         _ figure: @escaping (Row) -> ReportNumberWithFormat
     ) -> ReportColumn {
-        ReportColumn(
-            terminalColumn: .right(title, isExtra: isExtra),
-            cell: { row in
-                let figure = figure(row)
-                return .init(figure.text ?? figure.missingText, figure.value ?? 0 > 0 ? alarm : .plain)
-            },
-            heading: heading,
-            pageCell: { row, path in .number(figure(row), at: "\(path).\(key)") }
-        )
+        ReportColumn(terminalColumn: .right(title, isExtra: isExtra), heading: heading) { row, path in
+            .tinted(.number(figure(row), at: "\(path).\(key)"), figure(row).value ?? 0 > 0 ? alarm : .plain)
+        }
     }
 }
 
 /// A number in a report, together with its display format. The value is nil if it is unknown.
-enum ReportNumberWithFormat {
+package enum ReportNumberWithFormat: Sendable {
     case count(Int)
     case duration(Double?)
     /// A duration without parts of a second.
@@ -112,21 +90,19 @@ enum ReportNumberWithFormat {
     }
 }
 
-extension TextTable {
-    /// Creates a terminal table whose titles have the words of the orchestrator.
-    init(_ columns: [Column], in wording: ReportWording) {
+extension Document.Table {
+    /// For a page. Each row comes with its path in the report's JSON.
+    init<Row>(_ caption: String, _ columns: [ReportColumn<Row>], _ rows: [(path: String, row: Row)]) {
         self.init(
-            columns.map { column -> Column in
-                var column = column
-                column.title = wording.inOwnWords(column.title)
-                return column
-            }
+            caption: caption,
+            headings: columns.map(\.heading),
+            textColumns: columns.prefix { $0.terminalColumn.alignment == .left }.count,
+            rows: rows.map { entry in columns.map { $0.cell(entry.row, entry.path) } }
         )
     }
 
-    /// Creates a terminal table from column definitions and rows.
-    init<Row>(_ columns: [ReportColumn<Row>], _ rows: some Sequence<Row>, in wording: ReportWording) {
-        self.init(columns.map(\.terminalColumn), in: wording)
-        for row in rows { add(columns.map { $0.cell(row) }) }
+    /// For a terminal.
+    init<Row>(_ columns: [ReportColumn<Row>], _ rows: [Row]) {
+        self.init(columns.map(\.terminalColumn), rows: rows.map { row in columns.map { $0.cell(row, "") } })
     }
 }

@@ -1,13 +1,13 @@
 /// The columns of the report's tables of workloads, nodes, steps and probes, for the terminal and the pages.
 enum ReportColumns {
     /// If the report has objectives, only they show an availability, because each has its own terms.
-    static func workloads(of report: AvailabilityReport) -> [ReportColumn<AvailabilityReport.AffectedWorkload>] {
-        let availability: ReportColumn<AvailabilityReport.AffectedWorkload> = .figure(
+    static func workloads(of report: AvailabilityReport) -> [ReportColumn<AvailabilityReport.Workload>] {
+        let availability: ReportColumn<AvailabilityReport.Workload> = .figure(
             "AVAILABLE",
             "Availability",
             at: "figures.availability"
-        ) { .availability($0.figures.availability) }
-        let downtime: [ReportColumn<AvailabilityReport.AffectedWorkload>] = [
+        ) { .availability($0.figures.knownAvailability) }
+        let downtime: [ReportColumn<AvailabilityReport.Workload>] = [
             .name("WORKLOAD", "Workload") { $0.workload }, .extraName("KIND", "Kind") { $0.kind },
             .figure("DOWN", "Down", at: "figures.secondsDown", alarm: .bad) { .duration($0.figures.secondsDown) },
             .figure("UNPLANNED", "Unplanned", at: "figures.secondsDownUnplanned") {
@@ -101,11 +101,10 @@ enum ReportColumns {
     private static var probe: ReportColumn<AvailabilityReport.ProbeStatistics> {
         ReportColumn(
             terminalColumn: .left("PROBE", mayShrink: true),
-            cell: { .init($0.name, .dim) },
             heading: "Probe",
-            pageCell: { probe, path in
+            cell: { probe, path in
                 let interval = ReportText.number(.duration(probe.secondsInterval), at: path + ".secondsInterval")
-                return ReportText.name(probe.name).with(.list([.name(probe.source), interval]))
+                return ReportText.tinted(.name(probe.name), .dim).with(.list([.name(probe.source), interval]))
             }
         )
     }

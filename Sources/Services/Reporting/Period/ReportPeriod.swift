@@ -28,6 +28,11 @@ package struct ReportPeriod: Hashable, Sendable {
         self.init(TimeRange(from: start, to: end), name: text, zone: zone)
     }
 
+    /// The calendar month that this period is, or has begun. Nil for any other period.
+    var month: ReportPeriod? {
+        ReportPeriod(month: name, zone: zone).flatMap { $0.interval.start == interval.start ? $0 : nil }
+    }
+
     /// The previous month, or the previous period of the same length.
     package var previous: ReportPeriod {
         let parts = name.split(separator: "-").compactMap { Int($0) }

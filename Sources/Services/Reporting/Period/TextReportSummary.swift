@@ -33,10 +33,7 @@ struct TextReportSummary {
         if report.contracted?.otherIncidents.isEmpty == false {
             lines.append((writer.wording.inOwnWords("with all workloads: ") + figures(allWorkloads), .plain))
         }
-        let lastOutages =
-            report.workloads.map { ($0.workload, $0.outages.last) }
-            + report.probes.map { ($0.workload, $0.outages.last) }
-        let down = lastOutages.filter { $1?.over == false }.map(\.0).withoutRepeats
+        let down = report.workloads.filter { $0.outages.last?.over == false }.map(\.workload).withoutRepeats
         if !down.isEmpty { lines.append(line("still down when last seen: \(ReportText.names(down))", .bad)) }
         if let api = report.controlPlane?.figures, api.secondsObserved > 0 { lines.append(controlPlane(api)) }
         if let missing = report.missingRuns {
@@ -65,7 +62,7 @@ struct TextReportSummary {
     }
 
     private func figures(_ totals: AvailabilityReport.IncidentTotals, countsPlanned: Bool = false) -> String {
-        guard totals.hasResult else { return "too little data to say whether anything was down" }
+        guard totals.hasResult else { return writer.write(ReportSummary.noResult) }
         var parts = [totals.incidents == 0 ? "no incident" : totals.incidents.counted("incident")]
         if countsPlanned, totals.incidentsPlanned > 0 { parts[0] += " (\(totals.incidentsPlanned) planned)" }
         if totals.incidents > 0 { parts.append("\(length(totals.secondsDown)) down") }
@@ -89,28 +86,22 @@ struct TextReportSummary {
         let availability = api.knownAvailability.map { "\(ReportNumberFormatter.availability($0)) up" } ?? partialResult
         guard api.secondsDown > 0 else { return ("control plane: \(availability)", .plain) }
         let down = "\(length(api.secondsDown)) down (\(length(api.secondsDownUnplanned)) unplanned)"
-        return ("control plane: \(availability), \(down)", .warning)
+        let longest = report.controlPlane?.outages.max { $0.seconds < $1.seconds }
+        let cause = longest.flatMap {
+            $0.reasons == [.unknown] ? nil : "; \(writer.write(report.cause(ofAPIOutage: $0)))"
+        }
+        return ("control plane: \(availability), \(down)\(cause ?? "")", .warning)
     }
 
     // MARK: A period
 
     private var periodLines: [Line] {
-        let headline = "\(report.cluster), \(report.period.name): \(verdict)\(timeWithoutData)"
         let summary = ReportSummary(report: report)
+        let verdict = (summary.verdicts.first?.sentence ?? ReportSummary.noObjective).stressing("missed")
+        let sentences = ReportText.list([verdict] + [summary.timeWithoutData].compactMap(\.self), separator: " ")
+        let headline = "\(report.cluster), \(report.period.name): \(writer.write(sentences))"
         let warnings = (summary.windowsWithoutData + summary.workloadsBelowTarget).map { line($0, .warning) }
         return [(headline, .bold), (times, .dim)] + warnings
-    }
-
-    private var verdict: String {
-        let all = report.objectives
-        func names(met: Bool?) -> String {
-            all.filter { $0.outcome.met == met }.map(\.title).joined(separator: ", ")
-        }
-        if all.isEmpty { return "no objective is set" }
-        if !names(met: false).isEmpty { return "target MISSED for \(names(met: false))" }
-        if !names(met: nil).isEmpty { return "too little data to judge \(names(met: nil))" }
-        let proviso = all.contains { $0.felt.measured.met != true } ? " after exclusions" : ""
-        return (all.count == 1 ? "the target was met" : "all \(all.count) targets were met") + proviso
     }
 
     // MARK: A run
@@ -118,7 +109,7 @@ struct TextReportSummary {
     private func runLines(_ run: AvailabilityReport.Run) -> [Line] {
         let impact =
             report.overall.secondsObserved > 0
-            ? writer.wording.inOwnWords(", and workloads were down for \(length(secondsDownByRun))") : ""
+            ? writer.wording.inOwnWords(", and workloads were down for \(length(report.secondsDownDuringRun))") : ""
         var lines: [Line] = [
             ("\(writer.write(run.headline)) in \(length(run.seconds))\(impact)\(timeWithoutData)", .bold)
         ]
@@ -145,18 +136,6 @@ struct TextReportSummary {
         let prefix = playbook.map { "playbook \(writer.write(.name($0))): " } ?? ""
         lines.append((prefix + writer.wording.inOwnWords(work(of: run)), .plain))
         return lines
-    }
-
-    /// The time in which anything was down, without the outages that began before the run's work.
-    private var secondsDownByRun: Double {
-        let (before, own) = report.outagesAroundFirstChange
-        if before.isEmpty { return report.overall.measured.secondsDown }
-        let ranges = own.compactMap { outage -> TimeRange? in
-            guard let from = Instant(text: outage.from), let to = Instant(text: outage.to) else { return nil }
-            return TimeRange(from: from, to: to)
-        }
-        // A range can include time without data, which is no downtime.
-        return min(ranges.union.duration.seconds, own.reduce(0) { $0 + $1.seconds })
     }
 
     private func notReady(_ run: AvailabilityReport.Run, inMaintenance: Bool) -> String? {

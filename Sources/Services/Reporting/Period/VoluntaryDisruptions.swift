@@ -8,8 +8,11 @@ package struct VoluntaryDisruptions {
     private var times: [WorkloadID: [TimeRange]] = [:]
     private var causes: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
     /// The outages that lasted because a maintenance failed. They are not planned, although an eviction began them.
-    private var failures: [WorkloadID: [(time: TimeRange, subject: String)]] = [:]
+    private var failures: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
+    /// For each node that has failed, from the end of its drain until the failure.
+    private var failedWork: [(time: TimeRange, cause: AvailabilityReport.OutageCause)] = []
     private var tasks: [WorkloadID: [(time: TimeRange, task: AvailabilityReport.TaskDuringOutage)]] = [:]
+    private var afterAPIOutages: [WorkloadID: [(time: TimeRange, cause: AvailabilityReport.OutageCause)]] = [:]
     private var onDrainedNodes: [WorkloadID: [OutageOnDrainedNode]] = [:]
 
     /// The tolerance for comparing the times of health samples and run events. They are recorded independently, so a
@@ -20,11 +23,15 @@ package struct VoluntaryDisruptions {
     /// waits for workloads to recover.
     static let recoveryTimeout: Duration = .seconds(900)
 
+    /// A node is NotReady after 50 seconds without a heartbeat, and its pods need a moment more.
+    private static let aftermathOfAPIOutage: Duration = .seconds(90)
+
     /// Computes the intervals from the runs' evictions and the recorded health of each workload.
     init(
         _ runs: [RunAvailabilityData],
         _ workloads: [WorkloadID: HealthTimeline],
-        recordedCauses: [RecordedOutageCause]
+        recordedCauses: [RecordedOutageCause],
+        apiOutages: [ControlPlaneHistory.APIOutage]
     ) {
         // Ignore workloads that never had replicas. Pods are assigned to workloads by name. An empty Deployment `web`
         // would otherwise get the pods of an Argo Rollout `web`.
@@ -44,7 +51,7 @@ package struct VoluntaryDisruptions {
                 }
                 times[id, default: []].append(time)
                 causes[id, default: []].append((time, evictedPod.cause))
-                if evictedPod.leavesFailedNode { failures[id, default: []].append((time, evictedPod.cause.node)) }
+                if evictedPod.leavesFailedNode { failures[id, default: []].append((time, evictedPod.cause)) }
             }
         }
         let losses = recordedCauses.filter { $0.reason.code == .nodeNotReady }
@@ -57,6 +64,10 @@ package struct VoluntaryDisruptions {
                 onDrainedNodes[outage.workload, default: []].append(outage)
             }
         }
+        for cause in recordedCauses {
+            if let seen = workloads[cause.workload] { addUnrecordedEviction(cause, seen, runs) }
+        }
+        for outage in apiOutages { add(outage, to: workloadsWithReplicas, recordedCauses) }
         times = times.mapValues(\.union)
         for run in runs {
             for timeline in run.taskTimelines {
@@ -64,21 +75,91 @@ package struct VoluntaryDisruptions {
                 for period in timeline.workPeriods { add(task, during: period, to: workloadsWithReplicas) }
             }
         }
-        for failure in runs.flatMap(\.maintenanceFailures) { add(failure, to: workloadsWithReplicas) }
+        for run in runs {
+            for failure in run.timeline.failures { add(failure, of: run, to: workloadsWithReplicas) }
+        }
     }
 
-    private mutating func add(_ failure: MaintenanceFailure, to workloads: [WorkloadID: HealthTimeline]) {
+    /// The cluster's copy of a run has no evictions, and a manual drain has no copy. But the cluster has shown that the pod
+    /// left a node which Evenkeel had cordoned.
+    private mutating func addUnrecordedEviction(
+        _ recorded: RecordedOutageCause,
+        _ seen: HealthTimeline,
+        _ runs: [RunAvailabilityData]
+    ) {
+        guard [.eviction, .otherDrain].contains(recorded.reason.code), let node = recorded.reason.subject,
+            cause(of: recorded.workload, at: recorded.at) == nil
+        else { return }
+        let work = runs.reversed().lazy.filter { !$0.timeline.isCordonOnly }.compactMap { run in
+            run.outOfServiceIntervals { $0 == node }.first {
+                $0.extended(by: Self.clockTolerance).containsInstant(recorded.at)
+            }
+            .map { (run: run, end: $0.end) }
+        }.first
+        // A run whose own journal is here has recorded all its evictions.
+        if let work, work.run.observedIntervals.contains(where: { $0.containsInstant(recorded.at) }) { return }
+        guard work != nil || recorded.reason.code == .eviction else { return }
+        let limit = (work?.end ?? recorded.at) + Self.recoveryTimeout
+        let end = min(seen.firstTime(withHealthy: 1, from: recorded.at + Self.clockTolerance) ?? limit, limit)
+        let time = TimeRange(from: recorded.at + (.zero - Self.clockTolerance), to: end)
+        times[recorded.workload, default: []].append(time)
+        guard let work else { return }
+        causes[recorded.workload, default: []].append((time, .init(run: work.run.run.id, node: node)))
+    }
+
+    /// Without the API, nodes miss their heartbeats, so their pods can lose their readiness when it is back. A workload
+    /// with a cause of its own, or one that stays down, has another problem.
+    private mutating func add(
+        _ outage: ControlPlaneHistory.APIOutage,
+        to workloads: [WorkloadID: HealthTimeline],
+        _ recordedCauses: [RecordedOutageCause]
+    ) {
+        guard let run = outage.run, let node = outage.reason.subject, outage.reason.code != .task else { return }
+        let (time, cause) = (
+            outage.time.extended(by: Self.aftermathOfAPIOutage), AvailabilityReport.OutageCause(run: run, node: node)
+        )
+        let explained = Set(
+            recordedCauses.filter {
+                time.containsInstant($0.at) && ![.nodeNotReady, .readinessFailed].contains($0.reason.code)
+            }
+            .map(\.workload)
+        )
+        for (id, seen) in workloads where !explained.contains(id) && seen.dataPoint(at: time.end)?.isDown != true {
+            // An outage that began earlier keeps its own cause.
+            guard seen.maxHealthy(from: time.start + (.zero - Self.clockTolerance), through: time.start) != 0 else {
+                continue
+            }
+            afterAPIOutages[id, default: []].append((time, cause))
+            if outage.isFailure {
+                failures[id, default: []].append((time, cause))
+            } else {
+                times[id, default: []].append(time)
+            }
+        }
+    }
+
+    private mutating func add(
+        _ failure: MaintenanceFailure,
+        of run: RunAvailabilityData,
+        to workloads: [WorkloadID: HealthTimeline]
+    ) {
+        let cause = AvailabilityReport.OutageCause(run: run.run.id, node: failure.subject)
+        if let work = run.nodeTimelines.first(where: { $0.name == failure.subject })?.workPeriods.last(where: {
+            $0.time.start <= failure.at
+        }) {
+            failedWork.append((TimeRange(from: work.time.start, to: failure.at), cause))
+        }
         for (id, seen) in workloads {
             guard let outage = failure.prolongedOutage(of: id, in: seen) else { continue }
             let isByEviction = causes[id, default: []].contains {
-                $0.cause.run == failure.run && $0.cause.node == failure.subject && $0.time.containsInstant(outage.start)
+                $0.cause == cause && $0.time.containsInstant(outage.start)
             }
-            let isByTask = failure.isTask && task(affecting: id, at: outage.start)?.run == failure.run
+            let isByTask = failure.isTask && task(affecting: id, at: outage.start)?.run == cause.run
             guard isByEviction || isByTask || failure.failedWorkloads.contains(id) else { continue }
             // A probe sees the outage of a pod on a rebooting node earlier than the cluster does.
             let stay = onDrainedNodes[id, default: []].first { $0.plannedTime.containsInstant(outage.start) }
             let time = TimeRange(from: stay?.plannedTime.start ?? outage.start, to: outage.end)
-            failures[id, default: []].append((time, failure.subject))
+            failures[id, default: []].append((time, cause))
         }
     }
 
@@ -88,8 +169,14 @@ package struct VoluntaryDisruptions {
     }
 
     /// Returns the node or the task whose failure kept the workload down in this outage.
-    func failedMaintenance(affecting workload: WorkloadID, during outage: TimeRange) -> String? {
-        failures[workload]?.first { $0.time.intersection(outage) != nil }?.subject
+    func failedMaintenance(affecting workload: WorkloadID, during outage: TimeRange) -> AvailabilityReport.OutageCause?
+    {
+        failures[workload]?.first { $0.time.intersection(outage) != nil }?.cause
+    }
+
+    /// For an outage without another explanation: the node during whose work it began, and that failed while it lasted.
+    func failedWork(during outage: TimeRange) -> AvailabilityReport.OutageCause? {
+        failedWork.last { $0.time.containsInstant(outage.start) && $0.time.end <= outage.end }?.cause
     }
 
     /// Returns `planned` without the outages that a failed maintenance has caused.
@@ -144,7 +231,7 @@ package struct VoluntaryDisruptions {
     /// latest.
     func cause(of workload: WorkloadID, at moment: Instant) -> AvailabilityReport.OutageCause? {
         causes[workload, default: []].filter { $0.time.containsInstant(moment) }.max { $0.time.start < $1.time.start }?
-            .cause
+            .cause ?? afterAPIOutages[workload]?.last { $0.time.containsInstant(moment) }?.cause
     }
 
     /// Returns the period from an eviction until the workload has as many healthy pods as before. Nil if the workload
@@ -169,95 +256,19 @@ package struct VoluntaryDisruptions {
     }
 }
 
-/// A pod that a run has evicted or deleted.
-private struct RecordedEviction {
-    var pod: PodID
-    var at: Instant
-    /// The time when the evicted pod was gone. If that was not observed, the time of the eviction (`at`).
-    var goneAt: Instant
-    /// When the run's work on the pod's node ended or was interrupted.
-    var workedUntil: Instant
-    var cause: AvailabilityReport.OutageCause
-    /// True if the pod had to go back, because its node failed after the uncordon.
-    var leavesFailedNode = false
-}
+extension MaintenanceFailure {
+    /// A workload that is healthy this soon, and without the node, was only moving when the node failed.
+    private static let timeToMove: Duration = .seconds(60)
 
-extension RunAvailabilityData {
-    /// The run's evictions, the latest first. The journal is read backwards, because later events show when each pod
-    /// was gone.
-    fileprivate var recordedEvictions: [RecordedEviction] {
-        var moves: [RecordedEviction] = []
-        var gone: [String: Instant] = [:]
-        var returns: [String: Instant] = [:]
-        var end = window.state == .running ? window.interval.end : events.last?.at ?? window.interval.end
-        for (index, entry) in events.enumerated().reversed() {
-            switch entry.event {
-            case .evictionAdmitted(let node, let pod, let uid), .deletionAdmitted(let node, let pod, let uid, _):
-                let workedUntil = returns[node] ?? end
-                moves.append(
-                    RecordedEviction(
-                        pod: pod,
-                        at: entry.at,
-                        goneAt: gone[uid] ?? entry.at,
-                        workedUntil: workedUntil,
-                        cause: AvailabilityReport.OutageCause(run: run.id, node: node)
-                    )
-                )
-            case .nodeFailed(let node, .verifying, _):
-                for index in moves.indices where moves[index].cause.node == node && moves[index].at <= end {
-                    moves[index].leavesFailedNode = true
-                }
-            case .podGone(_, _, let uid): gone[uid] = entry.at
-            case .retired where isManualDrain: break
-            case .uncordoned(let node), .leftCordoned(let node, _), .skipped(let node, _, _), .retired(let node),
-                .deleted(let node):
-                returns[node] = entry.at
-            // After a manual drain, the work on the node lasts until the node is uncordoned.
-            case .finished where isManualDrain: end = outOfServiceIntervals().last?.end ?? entry.at
-            case .halted, .finished, .aborted: (end, returns) = (entry.at, [:])
-            // A new process has continued the run. So the old process stopped at the preceding event.
-            case .sessionStarted, .resumed: (end, returns) = (events[max(index - 1, 0)].at, [:])
-            default: break
-            }
-        }
-        return moves
-    }
-}
-
-extension RunAvailabilityData {
-    /// The maximum time for which the client retries one eviction request, including the timeout of the last attempt.
-    private static let maxRequestDuration: Duration = .seconds(200)
-
-    /// The evictions whose response was recorded late or never. Such a pod might have been evicted at any time after
-    /// the request.
-    fileprivate var evictionsWithLateResponses: [RecordedEviction] {
-        var answers: [String: [(at: Instant, event: RunEvent)]] = [:]
-        for entry in events {
-            switch entry.event {
-            case .evictionAdmitted(_, _, let uid), .deletionAdmitted(_, _, let uid, _), .podGone(_, _, let uid),
-                .evictionRefused(_, _, let uid, _, _):
-                answers[uid, default: []].append((entry.at, entry.event))
-            default: break
-            }
-        }
-        let workEnds = Dictionary(recordedEvictions.map { ($0.pod, $0.workedUntil) }, uniquingKeysWith: max)
-        return evictionRequests.compactMap { request in
-            let answer = answers[request.uid]?.first { $0.at >= request.at }
-            switch answer?.event {
-            case .evictionRefused: return nil
-            case .evictionAdmitted, .deletionAdmitted:
-                if let answer, answer.at.since(request.at) < .seconds(1) { return nil }
-            default: break
-            }
-            let end = max(request.at, min(answer?.at ?? window.interval.end, request.at + Self.maxRequestDuration))
-            return RecordedEviction(
-                pod: request.pod,
-                at: request.at,
-                goneAt: end,
-                workedUntil: min(max(end, workEnds[request.pod] ?? end), end + VoluntaryDisruptions.recoveryTimeout),
-                cause: AvailabilityReport.OutageCause(run: run.id, node: request.node)
-            )
-        }
+    /// Returns the whole outage that was open at the failure, up to the first sight of a healthy pod. Nil if there was
+    /// none, or if the failure did not delay its end.
+    fileprivate func prolongedOutage(of workload: WorkloadID, in timeline: HealthTimeline) -> TimeRange? {
+        guard timeline.dataPoint(at: at)?.isDown == true else { return nil }
+        let next = timeline.indexOfDataPoint(after: at)
+        let end = timeline.dataPoints[next...].first { $0.observed && !$0.isDown }?.at ?? Instant(milliseconds: .max)
+        if end <= min(at + Self.timeToMove, returnedAt ?? end), !failedWorkloads.contains(workload) { return nil }
+        let before = timeline.dataPoints[..<next].reversed().prefix { !$0.observed || $0.isDown }
+        return before.last(where: \.isDown).map { TimeRange(from: $0.at, to: end) }
     }
 }
 

@@ -8,7 +8,7 @@ package struct BadUpdateSimulationResult: Sendable, Hashable, Encodable {
     package var unnoticed: Int
 
     private enum CodingKeys: String, CodingKey {
-        case runs = "nights"
+        case runs
         case median = "usual"
         case worst, unnoticed
     }

@@ -14,7 +14,7 @@ package struct SimulationReport: Sendable, Encodable {
 
         private enum CodingKeys: String, CodingKey {
             case workload, share, worst
-            case worstRun = "night"
+            case worstRun
         }
     }
 
@@ -148,7 +148,7 @@ package struct SimulationReport: Sendable, Encodable {
 
     private enum CodingKeys: String, CodingKey {
         case apiVersion, kind
-        case runs = "nights"
+        case runs
         case seed, nodes, window, fits, median
         case p90 = "ninetieth"
         case halted, reason

@@ -62,6 +62,14 @@ struct RandomIncidentSimulation {
 
     /// Returns the availability history from the records of the run and the watcher.
     func ledger(_ watch: RecordedClusterHealth) -> AvailabilityHistory {
+        AvailabilityHistory(cluster: "practice", watch: watch, runs: [entry], now: end)
+    }
+
+    func report(_ watch: RecordedClusterHealth) -> SingleRunReport {
+        RunReportBuilder(entry, watch: watch, now: end).jsonReport
+    }
+
+    private var entry: AvailabilityHistory.RunLoadedFromJournal {
         var entry = AvailabilityHistory.RunLoadedFromJournal(
             run: run,
             plan: plan,
@@ -69,20 +77,7 @@ struct RandomIncidentSimulation {
             samples: chronicle.samples
         )
         entry.isActive = false
-        return AvailabilityHistory(cluster: "practice", watch: watch, runs: [entry], now: end)
-    }
-
-    func report(_ watch: RecordedClusterHealth) -> SingleRunReport {
-        let samples = chronicle.samples
-        return SingleRunReport(
-            run: run,
-            plan: plan,
-            events: events,
-            samples: samples,
-            watch: watch,
-            now: end,
-            isActive: false
-        )
+        return entry
     }
 
     private var run: RunMetadata {

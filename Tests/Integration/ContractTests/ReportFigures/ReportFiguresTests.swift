@@ -85,8 +85,10 @@ private func numbers(in report: some Encodable) throws -> [String: Double] {
             for (index, element) in elements.enumerated() { walk(element, path + [name(of: element) ?? "\(index)"]) }
         case .object(let object):
             // Skip chart data, wave numbers, and the part of the totals from before the run.
-            // `MonthByHandTests` and `FeltObjectiveTests` have the figures that are built from incidents.
-            let incidents = ["overall", "incidents", "days", "maintained", "measured", "felt", "contracted"]
+            // `MonthByHandTests` and `MeaningOfDownTests` have the figures that are built from incidents.
+            let incidents = [
+                "overall", "incidents", "days", "maintained", "measured", "contracted", "secondsSpentBefore",
+            ]
             let others = ["spending", "spans", "waves", "wave"] + incidents + (path.isEmpty ? ["before"] : [])
             for member in object.members where !others.contains(member.key) || path == ["totals"] {
                 walk(member.value, path + [member.key])

@@ -14,7 +14,7 @@ struct FakeJournaledRun {
     /// The start conditions of the run's last process.
     var terms = RunStartSettings()
     var window: SimulatedMaintenanceWindow?
-    private(set) var events: [TimestampedRunEvent] = []
+    private var timeline: RunTimeline
     /// The state that results from replaying `events`.
     private(set) var rollout: RunStateMachine
     /// True if the state folder has the journal. Otherwise `events` come from the copy in the cluster.
@@ -38,22 +38,34 @@ struct FakeJournaledRun {
             expected: ExpectedDurations(maintenance: traits.expectedTime)
         )
         outline.run = id
+        let start = SimulatedMaintenanceWindow.start
+        let plan = Plan(
+            request: PlanRequest(purpose: .maintenance),
+            policy: MaintenancePolicy(),
+            createdAt: start,
+            waves: outline.waves,
+            findings: [],
+            bounds: WaveAndEvictionLowerBounds(waves: 1, rounds: 1, evictions: 0)
+        )
+        timeline = RunTimeline(RunMetadata(id: id, startedAt: start, startedBy: "", cluster: "", plan: ""), plan)
         (self.id, self.entry, playbook, self.outline, rollout) = (
             id, entry.name, entry.playbook, outline, RunStateMachine(outline)
         )
     }
 
+    var events: [TimestampedRunEvent] { timeline.events }
     var isOver: Bool { rollout.conclusion == .finished || rollout.conclusion == .aborted }
 
     mutating func append(_ entry: TimestampedRunEvent) {
-        events.append(entry)
+        timeline.add(entry)
         rollout.apply(entry.event, at: entry.at)
         lastSummary = nil
     }
 
     mutating func summary(isAtWork: Bool) -> UnattendedRunSummary {
         if let lastSummary, lastSummary.isAtWork == isAtWork { return lastSummary.summary }
-        var summary = UnattendedRunSummary(id: id, events, rollout, isRunning: isAtWork)
+        timeline.hasProcess = isAtWork
+        var summary = UnattendedRunSummary(timeline)
         (summary.isOnlyInCluster, summary.playbookDigest) = (!isLocal, "\(entry) \(playbook)")
         lastSummary = (isAtWork, summary)
         return summary
@@ -72,7 +84,7 @@ struct FakeJournaledRun {
         let start = events[0].at
         let record = RunMetadata(id: id, startedAt: start, startedBy: "", cluster: "", plan: "")
         let copy = RunStateStoredInCluster(run: record, holder: "", user: "", savedAt: start)
-        (events, rollout, isLocal) = ([], RunStateMachine(outline), false)
+        (timeline, rollout, isLocal) = (RunTimeline(timeline.record, timeline.plan), RunStateMachine(outline), false)
         for entry in copy.withWaves(of: state, planned: outline.waves).withCheckpoint(digest).replayEvents {
             append(entry)
         }

@@ -59,7 +59,7 @@ struct LegacyMaintenanceLoop {
                 try await notify(["nothing starts while the last run waits for a person"], of: entry)
                 return now + .seconds(60)
             }
-            let planned = try await tool.plan(scheduled, excluding: record.maintainedNodes?[entry.name] ?? [])
+            let planned = try await tool.plan(scheduled, excluding: record.maintainedNodes[entry.name] ?? [])
             if planned.isUnknown { throw UserError("no machine answers") }
             try await notify(planned.blockingFindings.map(\.description), of: entry)
             if !planned.nodes.isEmpty, planned.blockingFindings.isEmpty || entry.onObstacle == .skip {
@@ -111,7 +111,7 @@ struct LegacyMaintenanceLoop {
     /// The old loop had no window outcomes. To be fair to it, each finished window counts as having a delivered
     /// outcome.
     private mutating func finish(_ entry: ScheduledMaintenanceSettings, _ closing: Instant) throws {
-        (record.done[entry.name], record.maintainedNodes) = (closing, nil)
+        (record.done[entry.name], record.maintainedNodes) = (closing, [:])
         try saveRecord()
         let outcome = MaintenanceWindowOutcome(
             maintenance: entry.name,

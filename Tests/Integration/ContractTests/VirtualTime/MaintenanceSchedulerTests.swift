@@ -15,7 +15,7 @@ struct MaintenanceSchedulerTests {
         #expect(site.patched == nodes + nodes)
         #expect(site.outcomes.map(\.nodesDone) == [5, 0, 5])
         #expect(site.notices.map(\.event) == ["windowEnded", "windowEnded", "windowEnded"])
-        #expect(site.folderRecord?.lastSuccess?["patches"] == site.outcomes.last?.at)
+        #expect(site.folderRecord?.lastSuccess["patches"] == site.outcomes.last?.at)
     }
 
     @Test func `a long run is partly done until its last window, and each window counts its own nodes`() {

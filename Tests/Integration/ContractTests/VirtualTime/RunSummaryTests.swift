@@ -48,7 +48,7 @@ struct RunSummaryTests {
         RunEvent.nodeFailed(node: $0, phase: .draining, reason: "stuck")
     }
 
-    private static let stops: [([RunEvent], UnattendedRunSummary.StopCause)] = [
+    private static let stops: [([RunEvent], RunStopCause)] = [
         ([], .crash),
         ([awaitsWindow], .window),
         ([.halted(reason: "no proof", code: .notProven)], .window),
@@ -80,12 +80,12 @@ struct RunSummaryTests {
     @Test(arguments: stops)
     func `the journal and the copy in the cluster give the same stop reason`(
         events: [RunEvent],
-        stop: UnattendedRunSummary.StopCause
+        stop: RunStopCause
     ) {
         var run = run(Self.canary + events)
-        #expect(run.summary(isAtWork: false).state == .stopped(stop))
+        #expect(run.summary(isAtWork: false).stopCause == stop)
         run.loseJournal()
-        #expect(run.summary(isAtWork: false).state == .stopped(stop))
+        #expect(run.summary(isAtWork: false).stopCause == stop)
         #expect(run.summary(isAtWork: false).doneNodes == ["a"])
     }
 
@@ -93,25 +93,25 @@ struct RunSummaryTests {
         var run = run([Self.byPerson] + Self.halt + [Self.takenUp, .resumed] + Self.canary)
         run.loseJournal()
         #expect(
-            run.summary(isAtWork: false).state == .stopped(.crash) && run.summary(isAtWork: false).sessionCount == 2
+            run.summary(isAtWork: false).stopCause == .crash && run.summary(isAtWork: false).sessionCount == 2
         )
     }
 
     @Test func `a signal long before the service's stop request counts as a stop by the user`() {
         let summary = summary([Self.bySignal, Self.byService] + Self.halt, gap: .seconds(6))
-        #expect(summary.state == .stopped(.person) && summary.reason == "it was paused by a signal")
+        #expect(summary.stopCause == .person && summary.reason == "it was paused by a signal")
     }
 
     @Test func `a run is active only until its end is recorded`() {
         #expect(summary([], isAtWork: true).state == .running)
-        #expect(summary([Self.awaitsWindow], isAtWork: true).state == .stopped(.window))
+        #expect(summary([Self.awaitsWindow], isAtWork: true).stopCause == .window)
         #expect(summary([.finished], isAtWork: true).state == .finished)
         #expect(summary([.aborting(by: "ana"), .aborted]).state == .aborted)
     }
 
     @Test func `an admitted node may be cordoned if the process has died or lost the API`() {
         let lost = summary([Self.admitted, .halted(reason: "no answer", code: .clusterUnreachable)])
-        #expect(lost.state == .stopped(.crash) && lost.cordonedNodes == ["a"])
+        #expect(lost.stopCause == .crash && lost.cordonedNodes == ["a"])
         #expect(summary([Self.admitted]).cordonedNodes == ["a"])
         #expect(summary([Self.admitted, Self.byService] + Self.halt).cordonedNodes.isEmpty)
     }

@@ -104,7 +104,7 @@ final class SimulatedMaintenanceActions: MaintenanceSchedulerDependencies, WallC
                 try site.requireAPI()
                 site.clusterRecord = record
             }
-            site.checker.noteRecorded(record.outcomes ?? [])
+            site.checker.noteRecorded(record.outcomes)
         }
     }
 

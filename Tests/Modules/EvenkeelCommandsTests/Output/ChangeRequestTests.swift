@@ -57,9 +57,9 @@ struct ChangeRequestTests {
 
     @Test func `the cluster, the verdict, the change and who notices come first`() {
         let parts = document().markdown.split(separator: "\n\n")
-        #expect(parts[0].hasPrefix("# site-a: ") && parts[1].hasPrefix("**OK** "))
+        #expect(parts[0].hasPrefix("# site-a: ") && parts[1].hasPrefix("**Planned ") && parts[2].hasPrefix("**OK** "))
         #expect(
-            parts[2] == "## The change" && parts[4] == "## Who notices" && parts[5].contains("shop/web"),
+            parts[3] == "## The change" && parts[5] == "## Who notices" && parts[6].contains("shop/web"),
             "\(parts)"
         )
     }
@@ -67,7 +67,7 @@ struct ChangeRequestTests {
     @Test func `a background component that will be down is named`() {
         let cluster = Self.cluster("metrics-server", in: "kube-system")
         let parts = document(cluster).markdown.split(separator: "\n\n")
-        #expect(parts[5].contains("kube-system/metrics-server"), "\(parts)")
+        #expect(parts[6].contains("kube-system/metrics-server"), "\(parts)")
     }
 
     @Test func `each cause that blocks nodes is listed once`() throws {

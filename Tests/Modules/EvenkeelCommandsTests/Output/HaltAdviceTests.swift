@@ -88,7 +88,7 @@ struct HaltAdviceTests {
 
     @Test func `after an undo, the run is still halted by its failure, and does not count as resumed`() {
         let history = Self.history(Self.halt + Self.undo)
-        #expect(history.state == .halted && history.summary.state == .stopped(.failure))
+        #expect(history.state == .halted && history.summary.stopCause == .failure)
         let text = Self.screen(of: history).joined(separator: "\n")
         #expect(text.contains("undo of a") && text.contains("`resume` runs the same steps again"))
         #expect(!text.contains("resumed") && !text.contains("evenkeel undo"))

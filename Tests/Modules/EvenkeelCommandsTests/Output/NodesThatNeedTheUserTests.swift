@@ -32,15 +32,8 @@ struct NodesThatNeedTheUserTests {
             estimate: EstimatedDurationRange(low: 600, high: 600)
         )
         let record = RunMetadata(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
-        let stateMachine = RunStateMachine(RunStateMachineConfiguration(waves: waves, steps: [:]))
-        var history = RunHistory(
-            record: record,
-            plan: plan,
-            events: [],
-            stateMachine: stateMachine,
-            processID: 7,
-            status: status
-        )
+        var history = RunHistory(record, plan)
+        history.setProcess(7, status: status)
         history.add(events.map { TimestampedRunEvent(at: start, event: $0) })
         return history
     }

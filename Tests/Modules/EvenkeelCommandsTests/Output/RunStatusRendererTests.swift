@@ -57,11 +57,11 @@ struct RunStatusRendererTests {
         let recorded = events.enumerated().map {
             TimestampedRunEvent(at: start + .seconds($0.offset * 20), event: $0.element)
         }
-        var rollout = RunStateMachine(RunStateMachineConfiguration(waves: plan.waves, steps: [:]))
-        for entry in recorded { rollout.apply(entry.event, at: entry.at) }
         let record = RunMetadata(id: "run-1", startedAt: start, startedBy: "kim@ops", cluster: "seoul", plan: "")
-        let process = name == "running" ? 4711 : nil
-        return RunHistory(record: record, plan: plan, events: recorded, stateMachine: rollout, processID: process)
+        var history = RunHistory(record, plan)
+        history.add(recorded)
+        history.setProcess(name == "running" ? 4711 : nil)
+        return history
     }
 
     private static func screen(_ name: String, _ width: Int = 100, _ commands: SuggestedCommands = .init()) -> [String]

@@ -86,12 +86,12 @@ struct TaskStatusTests {
 
     @Test func `a killed task continues unattended, and one that fails during a stop needs a person`() {
         let started = RunEvent.taskStarted(task: Self.etcd)
-        #expect(history([started]).summary.state == .stopped(.crash))
+        #expect(history([started]).summary.stopCause == .crash)
         let failed = history([
             started, .stopRequested(by: .service, user: nil), .interrupted,
             .taskFailed(task: Self.etcd, reason: "exit 1"), .halted(reason: "interrupted", code: .interrupted),
         ])
-        #expect(failed.summary.state == .stopped(.failure) && failed.summary.reason == "etcd-1: exit 1")
+        #expect(failed.summary.stopCause == .failure && failed.summary.reason == "etcd-1: exit 1")
         #expect(failed.state == .halted)
     }
 

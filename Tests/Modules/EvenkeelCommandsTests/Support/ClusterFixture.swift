@@ -29,6 +29,12 @@ extension ClusterFixture {
         return await server.withCluster { $0.handle(request, now: $0.now).json } ?? .null
     }
 
+    /// The options with which a script takes over the run of this plan.
+    func fromCluster(_ plan: String = "plan.json") async throws -> String {
+        let shown = try await run("plan show \(plan) --scripts").output
+        return "--from-cluster --playbook-digest \(try #require(shown.firstMatch(of: /Digest.*: (\w{64})/)).1)"
+    }
+
     // MARK: Observable state
 
     func node(_ name: String) async -> FakeAPIJSONValue { await send("GET", "/api/v1/nodes/\(name)") }

@@ -27,6 +27,9 @@ struct OldReleaseFixture: ClusterFixture {
     /// The port of the sshd.
     let port: Int
 
+    /// One release for each version of the stored formats.
+    static let releases = ["56e6140", "1260579e", "82bf5c7f", "c9510a55"]
+
     /// With the demo's seed, the cluster and its nodes get the same UIDs as in the stored records.
     private static let seed: UInt64 = 1
 
@@ -38,8 +41,11 @@ struct OldReleaseFixture: ClusterFixture {
         try await ScratchFolder.with { scratch in
             let released = "Tests/Fixtures/Released"
             try Project.copy("\(released)/\(release)/\(state)", to: scratch.path("state"))
-            for name in ["site", "playbook.yaml"] {
-                try Project.copy("\(released)/1260579e/\(name)", to: scratch.path(name))
+            for name in ["site", "playbook.yaml", "plan-killed.json", "campaign-configmap.json"] {
+                let path = "\(released)/\(release)/\(name)"
+                if FileManager.default.fileExists(atPath: Project.file(path).path) {
+                    try Project.copy(path, to: scratch.path(name))
+                }
             }
             try await TestSSHServer.with(scratch, addresses: (1...12).map { "127.0.77.\($0)" }) { sshd in
                 let cluster = FakeKubernetes.demo(

@@ -139,12 +139,6 @@ struct SSHClusterFixture: ClusterFixture {
     /// Plans the maintenance of the workers into `plan.json`.
     func plan(_ options: String = "") async throws { try await savePlan("maintenance \(Self.selection) \(options)") }
 
-    /// The options with which a script takes over the run of this plan.
-    func fromCluster(_ plan: String = "plan.json") async throws -> String {
-        let shown = try await run("plan show \(plan) --scripts").output
-        return "--from-cluster --playbook-digest \(try #require(shown.firstMatch(of: /Digest.*: (\w{64})/)).1)"
-    }
-
     /// Gives the playbook the secret input `TOKEN`, and writes its value to the file `secrets`.
     func requireToken(_ value: String) throws {
         try scratch.replace("inputs:\n", with: "inputs:\n  TOKEN: {secret: true, required: true}\n", in: "count.yaml")

@@ -5,11 +5,12 @@ import Planning
 import Rollout
 import Simulation
 import Synchronization
+import TestSupport
 
 /// Thrown when the simulation ends a process that would wait forever.
 struct EndlessWait: Error {}
 
-/// The five rules that hold in every scenario:
+/// The rules that hold in every scenario:
 ///
 /// 1. A node or a task is done only after all its steps, and a node only after its checks.
 /// 2. Nothing starts on a gate's answer from before the last node came back.
@@ -17,14 +18,20 @@ struct EndlessWait: Error {}
 /// 4. A resume or a takeover changes no verdict, so the cluster's copy has the same facts as the journal.
 /// 5. A step that breaks something reaches one node, and one more after each repair. No ending of the run returns that
 ///    node to service unfit.
+/// 6. After every event, all readers of the journal agree. The quick tests check that only in `ReaderAgreementTests`.
 extension RunSimulation {
     /// Runs one process, and adds the rules that it breaks to `brokenRules`.
     func runCheckingRules(_ executor: RunExecutor, on machine: String) async throws -> RunFinalStatus {
         change { ($0.waveGates, $0.lastProgress) = (Set(outline.gates.waves), stage.now) }
+        let knownEvents = state.disks[machine, default: []].count { $0.event != nil }
         defer {
             checkFinishedWork(on: machine)
             checkCopy(againstJournalOf: machine)
             change { $0.checkSpreadOfHarm() }
+            if TestThoroughness.isEnabled {
+                let found = JournalReaders(self, on: machine).disagreements(from: knownEvents)
+                change { $0.brokenRules += found }
+            }
         }
         return try await withThrowingTaskGroup(of: RunFinalStatus.self) { group in
             group.addTask { try await executor.run() }
@@ -37,8 +44,10 @@ extension RunSimulation {
             guard let conclusion = try await group.next() else { throw CancellationError() }
             if conclusion.whyHalted == "" { change { $0.brokenRules.append("a halt has no reason") } }
             // A run that was only asked to pause may not have seen the harm yet.
-            let (isPaused, isDoneForNow) = await (executor.isPaused, executor.isDoneForNow)
-            if !isPaused, !isDoneForNow { change { $0.checkHarmedNodes(wantsUndo: outline.undoesFailures) } }
+            let events = state.disks[machine, default: []].compactMap(\.event)
+            if RunStateMachine(outline, after: events).recorded.haltCode?.isPlanned != true {
+                change { $0.checkHarmedNodes(wantsUndo: outline.undoesFailures) }
+            }
             return conclusion
         }
     }

@@ -120,7 +120,7 @@ struct ReportPageBrowserTests {
     ) throws {
         let browser = try HeadlessBrowser()
         defer { browser.close() }
-        try browser.open(HTMLReportPage.render(report, language: language))
+        try browser.open(Document(report, language: language).html)
         try body(browser)
     }
 }

@@ -6,8 +6,6 @@ import Reporting
 
 /// Renders a plan as Markdown or HTML for a change request: two pages that a board can approve.
 struct ChangeRequestDocument {
-    private typealias Line = ChangeRequestBlock.Line
-
     private let plan: Plan
     private let notes: PlanNotes
     private let commands: ChangeRequestCommands
@@ -40,19 +38,19 @@ struct ChangeRequestDocument {
     }
 
     /// The document as Markdown, for a ticket or a repository.
-    var markdown: String { (["# \(MarkdownText.escaped(title))"] + blocks.map(\.markdown)).joined(separator: "\n\n") }
+    var markdown: String { String(document.markdown.dropLast()) }
 
     /// The document as a self-contained HTML page, for a browser or a printer.
-    var html: String {
-        let page = HTMLPageFormatter(language, zone: notes.siteTimeZone)
-        return page.document(
-            title: title,
-            heading: "\(title)",
-            header:
-                "<p class=\"soft\">\(page.localize("Planned … (…)", page.time("\(plan.createdAt)"), "\(notes.timeZone ?? "UTC")"))</p>",
-            main: "<div class=\"customer request\">\(blocks.map { $0.html(on: page) }.joined)</div>",
-            footer: "\(page.localize("Made by Evenkeel. Nothing has been changed yet."))"
-        )
+    var html: String { document.html }
+
+    private var document: Document {
+        var document = Document(HTMLPageFormatter(language, zone: notes.siteTimeZone))
+        (document.layout, document.title, document.sections) = (.changeRequest, .text(title), [.init(blocks: blocks)])
+        document.subtitles = [
+            "Planned \(ReportText.time("\(plan.createdAt)", hasSeconds: true)) (\(name: notes.timeZone ?? "UTC"))"
+        ]
+        document.footer = "Made by Evenkeel. Nothing has been changed yet."
+        return document
     }
 
     private var terms: PlatformSpecificTerminology { notes.terms ?? PlatformSpecificTerminology() }
@@ -68,7 +66,7 @@ struct ChangeRequestDocument {
         return notes.cluster.map { "\($0): \(work)" } ?? work
     }
 
-    private var blocks: [ChangeRequestBlock] {
+    private var blocks: [Document.Block] {
         let warnings = PlanWarningsRenderer(plan.findings, in: plan.waves, isVerbose: style.isVerbose, terms)
         let paragraphs = zip(warnings.groups, warnings.paragraphs(style)).map { group, lines in
             (isNoticed: group.isNoticedByUsers, lines: lines.map { line($0, of: group) })
@@ -82,7 +80,7 @@ struct ChangeRequestDocument {
             "Other warnings",
             paragraphs.filter { !$0.isNoticed }.map { style.isVerbose ? $0.lines : Array($0.lines.prefix(1)) }
         )
-        blocks += section("Accepted risks", plan.policy.givenWaivers.map { [Line(text: $0.text)] })
+        blocks += section("Accepted risks", plan.policy.givenWaivers.map { [.text($0.text)] })
         if let files = notes.requiredFiles?.filter({ style.isVerbose || !$0.missingOn.isEmpty }), !files.isEmpty {
             let rows = files.map { [$0.name, $0.group, $0.missingOn.joined(separator: ", ")] }
             blocks += [heading("Files and images"), table(["Name", "Needed for", "Missing on"], rows)]
@@ -90,12 +88,12 @@ struct ChangeRequestDocument {
         guard plan.hasWork else { return blocks }
         blocks += [heading("What was checked"), block(facts.checks)] + order + playbook
         blocks += [heading("Stopping and going back"), block(facts.wayBack)] + execution
-        return blocks + [.signatures(["Requested by", "Approved by", "Ticket", "Date"].map(language.localize))]
+        return blocks + [.signatures(["Requested by", "Approved by", "Ticket", "Date"])]
             + changes
     }
 
     /// These tables can be long, so they come after the signatures.
-    private var changes: [ChangeRequestBlock] {
+    private var changes: [Document.Block] {
         let updates = PlannedChangesRenderer(plan, notes).rows.map { update, nodes in
             [
                 update.name, update.from ?? "—", update.to, "\(nodes)",
@@ -111,18 +109,21 @@ struct ChangeRequestDocument {
 
     // MARK: Findings
 
-    private var verdict: [ChangeRequestBlock] {
+    private var verdict: [Document.Block] {
         let summary = PlanSummaryRenderer(plan, notes)
         let (word, textStyle) = summary.verdict
         let answer = [summary.sentences, summary.statistics].map(language.text)
-        let badge = textStyle == .good ? "good" : textStyle == .bad ? "bad" : "warn"
         let shown = language == .en ? word : language.text(LocalizableMessage(literals: ["verdict \(word)"]))
-        let blocks = [ChangeRequestBlock.verdict(shown, style: badge, text: answer.joined(separator: " "))]
+        let blocks = [
+            Document.Block.paragraph(
+                .list([.result(.text(shown), textStyle)] + answer.map(ReportText.text), separator: " ")
+            )
+        ]
         return notes.cluster == nil ? blocks + [text("The plan does not name its cluster.")] : blocks
     }
 
     /// Describes one cause that blocks nodes.
-    private func lines(of cause: DrainObstacleRenderer.BlockingCause) -> [Line] {
+    private func lines(of cause: DrainObstacleRenderer.BlockingCause) -> [ReportText] {
         let group = cause.group
         var texts = ["\(language.text(group.headline(in: terms))) [\(group.first.rule.rawValue)]"]
         if group.needsDetails {
@@ -142,12 +143,13 @@ struct ChangeRequestDocument {
     }
 
     /// Splits the command of a fix from a line of the terminal's text.
-    private func line(_ text: String, of group: FindingsWithSameCause) -> Line {
+    private func line(_ text: String, of group: FindingsWithSameCause) -> ReportText {
         let text = text.drop { $0 == " " }
         let fixes = [group.fix] + group.findings.prefix(Self.maxFixesShown).map(\.advice)
         let command = fixes.compactMap(\.command).first { text.hasSuffix($0) } ?? ""
         let words = text.dropLast(command.count).split(separator: " ")
-        return Line(text: words.joined(separator: " "), command: command)
+        let parts: [ReportText] = words.isEmpty ? [] : [.text(words.joined(separator: " "))]
+        return .list(parts + (command.isEmpty ? [] : [.code(command)]), separator: " ")
     }
 
     /// A larger group is shown with one fix for all.
@@ -157,7 +159,7 @@ struct ChangeRequestDocument {
 
     private static let (maxWavesShown, maxNodesShown) = (12, 4)
 
-    private var order: [ChangeRequestBlock] {
+    private var order: [Document.Block] {
         func names(_ nodes: [String]) -> String {
             let shown = style.isVerbose ? nodes[...] : nodes.prefix(Self.maxNodesShown)
             let list = shown.joined(separator: ", ")
@@ -170,17 +172,17 @@ struct ChangeRequestDocument {
         let shown = style.isVerbose ? all : Array(all.prefix(Self.maxWavesShown))
         let rest =
             shown.count == all.count ? [] : [language.text("\(all.count - shown.count) more, which --verbose lists")]
-        return [heading("Order of the nodes"), .text((shown + rest).joined(separator: " → "))]
+        return [heading("Order of the nodes"), .paragraph(.text((shown + rest).joined(separator: " → ")))]
     }
 
-    private var playbook: [ChangeRequestBlock] {
+    private var playbook: [Document.Block] {
         guard let playbook = plan.playbook else { return [] }
         let warning =
             playbook.operatorStepWarning.map { [heading("What runs on the operator's computer"), text($0)] } ?? []
         return warning + [heading("What runs on each node"), block(facts.steps)]
     }
 
-    private var execution: [ChangeRequestBlock] {
+    private var execution: [Document.Block] {
         if notes.isOfOrder == true {
             return [
                 heading("Carrying it out"),
@@ -190,32 +192,43 @@ struct ChangeRequestDocument {
             ]
         }
         if let obstacle = commands.obstacle { return [heading("Carrying it out"), text(obstacle)] }
-        let rows = commands.steps.map { [Line(text: language.text($0.name)), Line(text: "", command: $0.command)] }
+        let rows = commands.steps.map { [ReportText.text(language.text($0.name)), .code($0.command)] }
         return [
-            heading("Carrying it out"), .table(["Step", "Command"].map { language.localize($0) }, rows),
+            heading("Carrying it out"), table(["Step", "Command"], cells: rows),
             text("Start with --ticket and --approved-by, so that the record of the run has this approval."),
         ]
     }
 
     // MARK: Blocks
 
-    private func heading(_ title: LocalizableMessage) -> ChangeRequestBlock { .heading(language.text(title)) }
-    private func text(_ message: LocalizableMessage) -> ChangeRequestBlock { .text(language.text(message)) }
+    private func heading(_ title: LocalizableMessage) -> Document.Block { .heading(.text(language.text(title))) }
+    private func text(_ message: LocalizableMessage) -> Document.Block { .paragraph(.text(language.text(message))) }
 
-    private func block(_ facts: [ChangeRequestFacts.Fact]) -> ChangeRequestBlock {
-        .facts(
+    private func block(_ facts: [ChangeRequestFacts.Fact]) -> Document.Block {
+        .definitions(
             facts.filter { !$0.sentences.isEmpty }.map {
-                (language.text($0.term), $0.sentences.map(language.text).joined(separator: " "))
+                (.text(language.text($0.term)), .text($0.sentences.map(language.text).joined(separator: " ")))
             }
         )
     }
 
-    private func table(_ heads: [String], _ rows: [[String]]) -> ChangeRequestBlock {
-        .table(heads.map { language.localize($0) }, rows.map { row in row.map { Line(text: $0) } })
+    private func table(_ heads: [String], _ rows: [[String]]) -> Document.Block {
+        table(heads, cells: rows.map { $0.map(ReportText.text) })
+    }
+
+    private func table(_ heads: [String], cells: [[ReportText]]) -> Document.Block {
+        .table(
+            Document.Table(
+                caption: heads.joined(separator: ", "),
+                headings: heads,
+                textColumns: heads.count,
+                rows: cells
+            )
+        )
     }
 
     /// Empty without items.
-    private func section(_ title: LocalizableMessage, _ items: [[Line]]) -> [ChangeRequestBlock] {
+    private func section(_ title: LocalizableMessage, _ items: [[ReportText]]) -> [Document.Block] {
         items.isEmpty ? [] : [heading(title), .list(items)]
     }
 }

@@ -2,13 +2,15 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import Operations
 import Reporting
 import Rollout
 import Support
+import Synchronization
 
 /// Sends the events of a run to the user's hooks (webhooks or commands). Never blocks the run: a message that takes too
 /// long is dropped and reported.
-struct HookRunner: Sendable {
+final class HookRunner: Sendable {
     struct NotificationPayload: Encodable, Sendable {
         var event: String
         var run: String
@@ -21,7 +23,9 @@ struct HookRunner: Sendable {
         /// The number of nodes whose maintenance is finished. Only set when the run has ended or halted.
         var nodesDone: Int?
         var nodesTotal: Int?
-        /// The total downtime of all workloads during the run so far, in seconds.
+        /// The state of the run, as `evenkeel status` shows it. Set together with `nodesDone`.
+        var state: RunState?
+        /// The time in which any workload was down since the run began its work, in seconds.
         var secondsDown: Double?
         /// The command that the user has to run next. Nil if there is none.
         var next: String?
@@ -36,14 +40,14 @@ struct HookRunner: Sendable {
                 "event": event, "run": run, "cluster": cluster, "at": at, "text": text, "wave": wave.map { "\($0)" },
                 "node": node, "reason": reason, "next": next, "maintenance": maintenance, "outcome": outcome,
                 "nodesDone": nodesDone.map { "\($0)" }, "nodesTotal": nodesTotal.map { "\($0)" },
-                "secondsDown": secondsDown.map { "\($0)" },
+                "secondsDown": secondsDown.map { "\($0)" }, "state": state?.rawValue,
             ]
             return values.compactMapValues(\.self)
         }
 
         /// Adds the result of the run to the message.
         fileprivate mutating func add(_ ending: RunResult) {
-            (nodesDone, nodesTotal) = (ending.nodesDone, ending.nodesTotal)
+            (state, nodesDone, nodesTotal) = (ending.state, ending.nodesDone, ending.nodesTotal)
             (secondsDown, next) = (ending.secondsDown, ending.nextCommand)
             let down = DurationFormatter.text(.seconds(ending.secondsDown))
             let progress = ending.tasks.progressText(nodesDone: ending.nodesDone, nodesTotal: ending.nodesTotal)
@@ -52,23 +56,12 @@ struct HookRunner: Sendable {
         }
     }
 
-    /// The result of a run that has ended or halted.
-    struct RunResult: Sendable {
-        var nodesDone: Int
-        var nodesTotal: Int
-        /// The total downtime of all workloads, in seconds.
-        var secondsDown: Double
-        /// The command that the user should run next, if any.
-        var nextCommand: String?
-        var tasks: [BetweenWavesTaskSummary] = []
-    }
-
     /// How long queued messages are still delivered after the run has ended. Enough for a receiver that hangs for a
     /// minute.
     private static let finalDeliveryTimeout: Duration = .seconds(120)
 
     private let run: RunMetadata
-    private let waves: WaveStartAndEndDetector
+    private let waves: Mutex<PlannedWaveTracker>
     private let time: any WallClock
     private let waitForStop: (@Sendable () async -> Void)?
     private let note: @Sendable (String) -> Void
@@ -83,7 +76,7 @@ struct HookRunner: Sendable {
     init(
         _ hooks: [HookSettings],
         run: RunMetadata,
-        waves: WaveStartAndEndDetector = WaveStartAndEndDetector([]),
+        waves: PlannedWaveTracker = PlannedWaveTracker([]),
         time: any WallClock,
         authorities: String? = nil,
         ending: @escaping @Sendable (_ isOver: Bool) async -> RunResult? = { _ in nil },
@@ -91,7 +84,7 @@ struct HookRunner: Sendable {
         waitForStop: (@Sendable () async -> Void)? = nil
     ) {
         (self.run, self.time, self.waitForStop, self.note) = (run, time, waitForStop, note)
-        self.waves = waves
+        self.waves = Mutex(waves)
         let delivery = HookSender(time: time, authorities: authorities, note: note)
         outboxes = hooks.map { hook in
             (
@@ -108,7 +101,7 @@ struct HookRunner: Sendable {
     /// Queues the hook messages for a progress update of the run, and returns at once. Can be called from any thread.
     func handle(_ update: RunProgressUpdate) {
         guard !outboxes.isEmpty, case .event(let event, let instant) = update else { return }
-        for event in waves.translate(event) { enqueue(event, at: instant) }
+        for event in waves.withLock({ $0.translate(event) }) { enqueue(event, at: instant) }
     }
 
     private func enqueue(_ event: RunEvent, at instant: Instant) {
@@ -120,11 +113,10 @@ struct HookRunner: Sendable {
             at: "\(instant)",
             text: RunLogFormatter().texts(for: event).first?.description ?? moment.rawValue
         )
-        message.node = event.node
+        (message.node, message.wave) = (event.node, event.wave)
         switch event {
-        case .waveFinished(let wave) where waves.hasFailedNode(inWave: wave):
-            (message.wave, message.text) = (wave, "wave \(wave): has ended with a failed node")
-        case .waveAdmitted(let wave, _), .waveFinished(let wave): message.wave = wave
+        case .waveFinished(let wave) where waves.withLock({ $0.wavesWithFailure.contains(wave) }):
+            message.text = "wave \(wave): has ended with a failed node"
         case .halted(let reason, _), .nodeFailed(_, _, let reason): message.reason = reason.description
         default: break
         }

@@ -181,8 +181,7 @@ struct RunLogFormatter {
         case .stopRequested(.service, _): "its service asks the run to stop"
         case .stopRequested(_, let user?): "\(user) pauses the run"
         case .interrupted: "pausing: nothing new starts"
-        case .halted(let reason, let code) where HaltReasonCode(stored: code, reason: reason) == .interrupted:
-            named("paused")
+        case .halted(_, let code) where code == .interrupted: named("paused")
         case .halted(let reason, _): named("halted: \(reason)")
         case .resumed: "resumed"
         case .finished: named("finished")
@@ -285,7 +284,6 @@ struct RunLogFormatter {
     private func output(of report: PlaybookStepResult, on node: String) -> [LocalizableMessage] {
         report.output.split(separator: "\n").map { "\(node): \(report.name) | \($0)" }
     }
-
 }
 
 extension BetweenWavesTask {

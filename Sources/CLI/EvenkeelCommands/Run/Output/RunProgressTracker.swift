@@ -58,11 +58,8 @@ struct RunProgressTracker: Hashable, Sendable {
 
     mutating func record(_ event: RunEvent, at instant: Instant) {
         if case .waveAdmitted(let wave, _) = event { lastWave = wave }
-        switch event {
-        case .nodeFailed(let node, _, let reason): failures[node] = reason
-        case .cordoned(let node): cordonTimes[node] = instant
-        case .waveAdmitted, .startedEarly, .gatePassed, .taskStarted: currentWait = nil
-        default: break
-        }
+        if case .nodeFailed(let node, _, let reason) = event { failures[node] = reason }
+        if case .cordoned(let node) = event { cordonTimes[node] = instant }
+        if event.endsWaitOfRun { currentWait = nil }
     }
 }

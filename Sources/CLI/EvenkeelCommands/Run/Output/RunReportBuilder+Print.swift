@@ -22,8 +22,7 @@ extension AvailabilityReport {
     func show(reservedRows: Int = 0) {
         Console.printStyled(
             String(
-                TextReportRenderer.render(
-                    self,
+                Document(self, forTerminalOf: Console.resultWidth).text(
                     width: Console.resultWidth,
                     height: Console.screenHeight.map { $0 - reservedRows },
                     color: Console.usesColor

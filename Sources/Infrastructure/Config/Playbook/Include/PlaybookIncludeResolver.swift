@@ -20,8 +20,6 @@ final class PlaybookIncludeResolver {
 
     /// Limits the number of includes, so that files that include each other many times cannot exhaust the memory.
     private static let maxCount = 100
-    /// The built-in files of earlier releases whose work Evenkeel does itself. Copies of playbooks still include them.
-    private static let formerFiles: Set = ["library/settings.sh"]
 
     init(file: String, text: String, read: @escaping Playbook.ReadFile) {
         let parts = PlaybookTextWithIncludes(text)
@@ -61,7 +59,7 @@ final class PlaybookIncludeResolver {
     /// A built-in playbook can include only built-in files.
     private func find(_ path: String, builtIn name: String, _ node: YAMLValueWithLocation) -> (String, isBuiltIn: Bool)?
     {
-        let builtIn = BuiltInPlaybooks.text(of: name) ?? (Self.formerFiles.contains(name) ? ":\n" : nil)
+        let builtIn = BuiltInPlaybooks.text(of: name)
         if let known = resolved.included.first(where: { $0.path == path }) {
             return (known.text, known.text == builtIn)
         }
