@@ -1,5 +1,6 @@
 import ClusterModel
 import FoundationEssentials
+import Planning
 import Reporting
 import Rollout
 import Testing
@@ -42,5 +43,19 @@ struct MachineChangeTests {
         journal.add([102: .verification, 103: .uncordon, 104: .waveEnd, 105: .finished])
         #expect(journal.entry.timeline.progress == (0, 1) && journal.report().leftOut.map(\.node) == ["w-1"])
         #expect(journal.text().hasPrefix("Maintenance finished: 0 of 1 nodes done"))
+    }
+
+    @Test(arguments: [(5.0, 1), (200, 0)])
+    func `a node that lacks its update after a long wait between the steps is not done`(wait: Double, done: Int) {
+        var session = RunStartOrResumeRecord(user: "ops", process: 1, release: "1", plan: "", steps: [])
+        let json = #"{"otherKinds":{},"usualKind":"","updates":[{"nodes":["w-1"],"packages":[{"name":"a","to":"2"}]}]}"#
+        session.changes = try? JSONDecoder().decode(PlannedChanges.self, from: Data(json.utf8))
+        let reboot = PlaybookStepResult(name: "reboot", outcome: .alreadyDone)
+        let kernel = MachineChange(.kernel, before: "6.1.47", after: "6.1.47")
+        var journal = TestJournal([0: .sessionStarted(by: session), 0.2: .admission, 1: .cordon, 2: .drain])
+        journal.add([3: .step("patch"), wait: .stepFinished(node: "w-1", step: 1, report: reboot)])
+        journal.add([wait + 1: .machineCompared(node: "w-1", changes: [kernel], hasPassed: true)])
+        journal.add([wait + 2: .verification, wait + 3: .uncordon, wait + 4: .waveEnd, wait + 5: .finished])
+        #expect(journal.entry.timeline.progress == (done, 1))
     }
 }

@@ -62,6 +62,8 @@ package struct NodeTimeline: Sendable {
     private var hasFailed = false
     /// True if, in the current maintenance of the node, a playbook step has finished or the node has rebooted.
     private var hasWorked = false
+    /// True if the run has waited between the steps for so long that a person could step in.
+    private var hasWaited = false
     private var hasUndoneLastStep = false
     /// An estimate, such as the end of the previous step.
     private var stepStartedAt: Instant?
@@ -86,6 +88,9 @@ package struct NodeTimeline: Sendable {
     mutating func apply(_ event: RunEvent, at instant: Instant, _ change: PhaseChange, isManualDrain: Bool) {
         if event.isReadinessChange { return }
         defer { lastEventAt = instant }
+        if hasWorked, cordonedAt != nil, !event.isStepThatRan, let lastEventAt {
+            hasWaited = hasWaited || instant.since(lastEventAt) > Self.usualCheckTime
+        }
         switch event {
         case .readinessRecorded(_, let readiness): runsControlPlane = readiness.hasControlPlanePods(on: name)
         case .nodeRestored(_, let facts):
@@ -175,7 +180,7 @@ package struct NodeTimeline: Sendable {
     /// A node whose update a person has taken back passes its checks. Only the record of its machine shows that.
     mutating func findRollback(in machine: MachineRecord?, isUpdatePlanned: Bool) {
         guard isMaintained, let machine else { return }
-        let hadTrouble = place.progress.hasFailed || duration(of: .verify) > Self.usualCheckTime
+        let hadTrouble = place.progress.hasFailed || hasWaited || duration(of: .verify) > Self.usualCheckTime
         let wasUpdated = isUpdatePlanned && !place.progress.changedSteps.isEmpty
         isUndone = machine.isRolledBackByHand || hadTrouble && wasUpdated && machine.hasSamePackages
     }
@@ -225,5 +230,11 @@ package struct NodeTimeline: Sendable {
 
     private mutating func add(_ kind: Part, _ interval: TimeRange) {
         if !interval.isEmpty { spans.append((kind, interval)) }
+    }
+}
+
+extension RunEvent {
+    fileprivate var isStepThatRan: Bool {
+        if case .stepFinished(_, _, let report) = self { report.outcome == .done } else { false }
     }
 }
