@@ -156,7 +156,11 @@ let package = Package(
                 "Rollout", "SSH", "Storage", "Support", nioCore, nioPosix, subprocess, systemPackage,
             ]
         ),
-        module("Services/Reporting", ["Availability", "ClusterModel", "Planning", "Rollout", "Support"]),
+        module(
+            "Services/Reporting",
+            ["Availability", "CEmbeddedFiles", "ClusterModel", "Planning", "Rollout", "Support"],
+            embedded: ["HTML/page.css", "Localization/ko.po"]
+        ),
         module(
             "Services/Operations",
             [
@@ -188,7 +192,8 @@ let package = Package(
                 "Execution", "HTTP", "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess",
                 "Operations", "Planning", "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage",
                 "Support", argumentParser, nioCore, nioHTTP1, nioPosix, systemPackage, unixSignals,
-            ]
+            ],
+            embedded: ["Board/Page"]
         ),
         .executableTarget(
             name: "evenkeel",

@@ -179,7 +179,7 @@ struct CustomerPagesTests {
     }
 
     @Test func `every reason of an outage has its Korean`() {
-        for code in OutageReason.Code.allCases { #expect(KoreanReportTranslations.translations[code.label] != nil) }
+        for code in OutageReason.Code.allCases { #expect(TranslationCatalog.korean[.report][code.label] != nil) }
     }
 
     @Test(arguments: [(Orchestrator.swarm, "task"), (.ecs, "task"), (.compose, "container")])

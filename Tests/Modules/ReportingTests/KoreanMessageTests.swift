@@ -31,10 +31,7 @@ struct KoreanMessageTests {
         "the machine at … is not ……, by its boot id: correct the address of … in the settings or in ~/.ssh/config",
     ]
 
-    private static let tables = [
-        KoreanRunMessages.translations, KoreanFindingTranslations.translations, KoreanHTMLTranslations.translations,
-        KoreanReportTranslations.translations,
-    ]
+    private static let tables = [.run, .finding, .page, .report].map { TranslationCatalog.korean[$0] }
 
     private static func sources() throws -> [(path: String, text: String)] {
         try FileManager.default.subpathsOfDirectory(atPath: Project.file("Sources").path)
@@ -69,7 +66,9 @@ struct KoreanMessageTests {
     @Test func `all Korean is used`() throws {
         let sources = try Self.sources()
         let literals = Set(sources.flatMap { StringLiteralScanner($0.text).literals.map(\.id) })
-        let dashboard = sources.filter { $0.path.contains("/DashboardPage") }.map(\.text).joined()
+        let dashboard = try ["html", "js"].map {
+            try Project.text(of: "Sources/CLI/EvenkeelCommands/Board/Page/board.\($0)")
+        }.joined()
         let enumCases = sources.flatMap { $0.text.utf8.split(separator: 10).map(Substring.init) }.filter {
             $0.drop(while: \.isWhitespace).hasPrefix("case ")
         }
@@ -98,8 +97,23 @@ struct KoreanMessageTests {
         "verdict ", "1 unready ", "NotReady during their", "NotReady outside their", "… …: … of ",
     ]
 
+    @Test func `a catalog may wrap its strings, as the tools of translators do`() {
+        let text = #"""
+            msgid ""
+            msgstr "Language: ko\n"
+
+            # A "comment"
+            msgctxt "run"
+            msgid ""
+            "a \"long\" "
+            "text"
+            msgstr "b"
+            """#
+        #expect(TranslationCatalog(text)[.run] == [#"a "long" text"#: "b"])
+    }
+
     @Test func `a translation has each value of its message`() {
-        for (id, korean) in KoreanRunMessages.translations {
+        for (id, korean) in TranslationCatalog.korean[.run] {
             let used = Set(korean.matches(of: /\$(\d)/).compactMap { Int($0.1) })
             #expect(used == Set((0..<id.count { $0 == "…" }).map { $0 + 1 }), "\(id)")
         }

@@ -26,3 +26,9 @@ extern const EmbeddedText embedded_doctor_md;
 extern const EmbeddedText embedded_findings_md;
 extern const EmbeddedText embedded_machine_checks_md;
 extern const EmbeddedText embedded_plan_reference_md;
+
+extern const EmbeddedText embedded_ko_po;
+extern const EmbeddedText embedded_page_css;
+extern const EmbeddedText embedded_board_html;
+extern const EmbeddedText embedded_board_css;
+extern const EmbeddedText embedded_board_js;

@@ -39,7 +39,7 @@ struct ReportWording: Sendable {
 
     private func koreanTemplate(_ english: String) -> String? {
         guard language == .ko else { return nil }
-        return KoreanReportTranslations.translations[english] ?? KoreanHTMLTranslations.translations[english]
+        return TranslationCatalog.korean[.report][english] ?? TranslationCatalog.korean[.page][english]
     }
 
     private static func replacements(

@@ -1,8 +1,8 @@
 /// Translates a finding or a run's message of which only the English text is known, as in a plan file or an error.
 enum KoreanStoredFindings {
     /// The templates with the most fixed text come first, because they are the most exact.
-    private static let templates: [MessageTemplate] = KoreanFindingTranslations.translations
-        .merging(KoreanRunMessages.translations) { finding, _ in finding }
+    private static let templates: [MessageTemplate] = TranslationCatalog.korean[.finding]
+        .merging(TranslationCatalog.korean[.run]) { finding, _ in finding }
         .filter { $0.key.contains(where: \.isLetter) && !$0.key.contains("……") }
         .sorted { ($1.key.utf8.count, $0.key) < ($0.key.utf8.count, $1.key) }
         .map { MessageTemplate($0.key, $0.value) }
@@ -31,7 +31,7 @@ enum KoreanStoredFindings {
 
     /// Translates a duration, a term or a list of names. Nil for any other text.
     static func value(_ text: String) -> String? {
-        if let known = KoreanHTMLTranslations.duration(text) ?? KoreanHTMLTranslations.terms[text] { return known }
+        if let known = KoreanPlainTexts.duration(text) ?? TranslationCatalog.korean[.term][text] { return known }
         if !text.contains(" ") { return text }
         let names = text.replacing(" and ", with: ", ").split(separator: ", ")
         return names.contains { $0.contains(" ") } ? nil : names.joined(separator: ", ")

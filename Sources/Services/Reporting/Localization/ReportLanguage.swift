@@ -16,10 +16,7 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
     }
 
     private func translation(of message: LocalizableMessage) -> String? {
-        self == .en
-            ? nil
-            : KoreanHTMLTranslations.translations[message.id] ?? KoreanFindingTranslations.translations[message.id]
-                ?? KoreanRunMessages.translations[message.id]
+        self == .en ? nil : [.page, .finding, .run].lazy.compactMap { TranslationCatalog.korean[$0][message.id] }.first
     }
 
     /// Returns the IDs of the messages that have no translation. Checks `message` and all messages nested in it. Names
@@ -39,11 +36,16 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
         }
     }
 
+    /// Translates the name of a step of the built-in playbooks. Any other name stays as it is.
+    package func stepName(_ name: String) -> String {
+        self == .en ? name : TranslationCatalog.korean[.step][name] ?? name
+    }
+
     /// Translates a formatted duration, such as `1 h 20 min` or `< 1 s`.
     package func duration(_ text: String) -> String {
         if self == .en { return text }
         let bound = text.hasPrefix("< ") ? "< " : ""
-        return KoreanHTMLTranslations.duration(String(text.dropFirst(bound.count))).map { bound + $0 } ?? text
+        return KoreanPlainTexts.duration(String(text.dropFirst(bound.count))).map { bound + $0 } ?? text
     }
 }
 

@@ -166,6 +166,6 @@ struct ChangeRequestTests {
     @Test func `the steps of the built-in playbooks have Korean names, and no other step has one`() throws {
         let playbooks = try PlaybookCatalog.names.compactMap { try PlaybookCatalog.playbook(named: $0) }
         let steps = playbooks.flatMap { $0.stages.flatMap { $0.prepare + $0.steps } + $0.onceSteps.map(\.step) }
-        #expect(Set(steps.map(\.name)).symmetricDifference(ReportLanguage.koreanStepNames.keys).sorted() == [])
+        #expect(Set(steps.map(\.name)).symmetricDifference(TranslationCatalog.korean[.step].keys).sorted() == [])
     }
 }
