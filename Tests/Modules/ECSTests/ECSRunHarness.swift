@@ -85,11 +85,12 @@ final class ECSRunHarness: Sendable {
                 process: 1,
                 at: self.stage.now
             )
-            let drain = NodeDrain(node, plan, as: record, timeout: .seconds(600), podTimeout: nil)
+            let drain = NodeDrain(node, plan, as: record, timeout: .seconds(600), podTimeout: nil, podsAtOnce: nil)
             let run = drain.makeExecutor(
                 on: cluster,
                 journal: self.journal,
                 time: self.stage,
+                checks: .ofSimulation(),
                 wasCordoned: false,
                 commands: NodeCommandSettings(),
                 for: .operatorComputer,
@@ -140,6 +141,10 @@ final class ECSRunHarness: Sendable {
             journal: journal,
             time: stage,
             validator: LiveWaveValidator(policy: plan.policy, planRequest: plan.request, run: run.id, time: stage),
+            checks: .ofSimulation(),
+            store: nil,
+            nodeReplacement: nil,
+            deadNodes: nil,
             report: { _ in }
         )
     }

@@ -7,6 +7,19 @@ import Testing
 extension EndToEndTests {
     /// Runs `evenkeel drain`, `cordon`, `uncordon` and `lock` as processes against the fake API server.
     struct DrainTests {
+        @Test(arguments: [true, false])
+        func `a drain evicts a primary only after its switchOver`(succeeds: Bool) async throws {
+            let cluster = SSHClusterFixture.cluster(database: ["evenkeel.io/role": "primary"])
+            try await APIOnlyFixture.with(cluster: cluster) { site in
+                let pod = await site.send("GET", "/api/v1/namespaces/data/pods/postgres-0")
+                let node = try #require(pod.at("spec.nodeName").string)
+                try site.configure("switchOver: {command: 'echo $POD >>switched; \(succeeds)'}")
+                try await site.run("drain \(node) --timeout 3s", exits: succeeds ? 0 : 4)
+                #expect(site.scratch.lines("switched").first == "postgres-0")
+                #expect(await site.writes().contains { $0.hasSuffix("postgres-0/eviction") } == succeeds)
+            }
+        }
+
         @Test
         func
             `a dry run predicts each eviction, and a drain empties and cordons the node for the user`()

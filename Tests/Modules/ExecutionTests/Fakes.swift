@@ -30,15 +30,19 @@ struct RunExecutorFixture {
     }
 
     func makeExecutor(report: @escaping @Sendable (RunProgressUpdate) -> Void = { _ in }) -> RunExecutor {
-        RunExecutor(
+        var checks = RunChecks.ofSimulation()
+        (checks.quorum, checks.switchOver) = (quorum, switchOver)
+        return RunExecutor(
             RunExecutorConfiguration(run: .first, spec: outline, jobs: outline.nodeJobs(steps, after: preparations)),
             control: control,
             shell: shell,
             journal: journal,
             time: time,
             validator: judge,
-            quorum: quorum,
-            switchOver: switchOver,
+            checks: checks,
+            store: nil,
+            nodeReplacement: nil,
+            deadNodes: nil,
             report: report
         )
     }

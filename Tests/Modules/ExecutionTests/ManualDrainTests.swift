@@ -28,11 +28,12 @@ struct ManualDrainTests {
     }
 
     private func drain(_ control: FakeControl, wasCordoned: Bool) async throws -> RunFinalStatus {
-        let drain = NodeDrain("a", plan, as: try record(plan), timeout: .seconds(600), podTimeout: nil)
+        let drain = NodeDrain("a", plan, as: try record(plan), timeout: .seconds(600), podTimeout: nil, podsAtOnce: nil)
         let run = drain.makeExecutor(
             on: control,
             journal: FakeJournal(),
             time: ManualClock(),
+            checks: .ofSimulation(),
             wasCordoned: wasCordoned,
             commands: NodeCommandSettings(),
             for: .operatorComputer,

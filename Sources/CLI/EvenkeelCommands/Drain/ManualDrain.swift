@@ -95,7 +95,14 @@ struct ManualDrain: Sendable {
     ) async throws {
         let wasCordoned = cluster.node(node)?.unschedulable == true
         let progress = RunProgressDisplay.forTerminal(verbosity)
-        let drain = NodeDrain(node, plan, as: record, timeout: timeout, podTimeout: timeouts.pod)
+        let drain = NodeDrain(
+            node,
+            plan,
+            as: record,
+            timeout: timeout,
+            podTimeout: timeouts.pod,
+            podsAtOnce: settings.policy.maxConcurrentEvictions
+        )
         let notices = MaintenanceEventPublisher(
             of: record.id,
             by: backend.eventRecorder,
@@ -106,6 +113,7 @@ struct ManualDrain: Sendable {
             on: backend,
             journal: journal,
             time: MonotonicWallClock(),
+            checks: Self.checks(for: plan, in: cluster, on: backend, settings) { progress.note("evenkeel: \($0)") },
             wasCordoned: wasCordoned,
             commands: commands.settings,
             for: commands.target(of: cluster.node(node)),
@@ -119,12 +127,6 @@ struct ManualDrain: Sendable {
             path: HealthObservationDatabase.path(beside: journal.file),
             heartbeats: backend.nodeHeartbeats
         ) { progress.note($0) }
-        if let pods = backend.pullPods {
-            let puller = NodeImagePuller(pods: settings.policy.pullImages ? pods : nil, time: MonotonicWallClock())
-            await run.pullImages(
-                by: ImagePullQueue(for: plan, in: cluster, by: puller) { progress.note("evenkeel: \($0)") }
-            )
-        }
         await run.forwardClusterEvents { causes.handle($0, at: $1) }
         let ending = try await progress.during {
             try await causes.during {
@@ -139,6 +141,32 @@ struct ManualDrain: Sendable {
         throw CommandError(
             "gave up safely: \(why); \(await cordonStatusText(run, wasCordoned))",
             code: ending.isInterrupted ? .interrupted : .halted
+        )
+    }
+
+    private static func checks(
+        for plan: Plan,
+        in cluster: Cluster,
+        on backend: any ClusterBackend,
+        _ settings: Settings,
+        note: @escaping @Sendable (String) -> Void
+    ) -> RunChecks {
+        let images = backend.pullPods.map { pods in
+            let puller = NodeImagePuller(pods: settings.policy.pullImages ? pods : nil, time: MonotonicWallClock())
+            return ImagePullQueue(for: plan, in: cluster, by: puller, note: note)
+        }
+        let unchanged = "a drain changes nothing on the machine, and does not return the node"
+        return RunChecks(
+            liveness: .on { try await backend.confirmLiveState() },
+            gates: .off(because: "a user often drains a node because of the alarm that closes a gate"),
+            quorum: .off(because: "a drain stops no member of etcd"),
+            images: .init(images, orOffBecause: "the orchestrator cannot pull images beforehand"),
+            switchOver: .init(settings.switchOver?.switchOver, orOffBecause: "the settings have none"),
+            probePods: .off(because: unchanged),
+            podNetwork: .off(because: unchanged),
+            connections: .unsupported,
+            machines: .off(because: unchanged),
+            services: .off(because: unchanged)
         )
     }
 

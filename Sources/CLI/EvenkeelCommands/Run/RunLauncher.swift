@@ -116,26 +116,28 @@ struct RunLauncher: Sendable {
             in: context.cluster
         )
         let (statuses, live) = AsyncStream.makeStream(of: RunStatus.self, bufferingPolicy: .bufferingNewest(1))
-        let executor = makeExecutor(
-            run,
-            with: files,
-            without: unreached,
-            at: context,
-            shell,
-            tester,
-            gates,
-            quorum,
-            observers.all
-        ) { [journal = context.journal.file] update in
+        let backend = context.backend
+        let images = imagePulls(for: run, at: context, over: puller) { progress.note("evenkeel: \($0)") }
+        let checks = RunChecks(
+            liveness: .on { try await backend.confirmLiveState() },
+            gates: .on(gates),
+            quorum: .init(quorum, orOffBecause: "no step runs on a machine, or the backend checks its own datastore"),
+            images: .init(images, orOffBecause: "the orchestrator cannot pull images beforehand"),
+            switchOver: .init(settings.switchOver?.switchOver, orOffBecause: "the settings have none"),
+            probePods: .init(backend.probePods, orOffBecause: "only Kubernetes has it"),
+            podNetwork: .init(backend.podNetwork, orOffBecause: "only Kubernetes has it"),
+            connections: connectionChecks(for: run, at: context, over: tester),
+            machines: .on(shell),
+            services: .on(observers.all)
+        )
+        let executor = makeExecutor(run, with: files, without: unreached, at: context, shell, checks) {
+            [journal = context.journal.file] update in
             saveOptions(at: update, beside: journal)
             if !isStartOfAbortOrUndo(update) { progress.report(update) }
             hooks.handle(update)
             notices.handle(update)
             if case .status(let status) = update { live.yield(status) }
         }
-        await executor.pullImages(
-            by: imagePulls(for: run, at: context, over: puller) { progress.note("evenkeel: \($0)") }
-        )
         let services = try await RunMonitoringServices(self, run: run.run.id, at: context)
         await executor.forwardClusterEvents { [causes = services.causes] in causes.handle($0, at: $1) }
         let conclusion = try await services.during {
@@ -283,16 +285,12 @@ struct RunLauncher: Sendable {
         without unreached: [String: String],
         at context: RunBackendAndJournal,
         _ shell: SSHNodeShell,
-        _ tester: SSHNodeShell,
-        _ gates: DefaultHealthGateChecker,
-        _ quorum: EtcdQuorumCheck?,
-        _ observers: [any ServiceObserver],
+        _ checks: RunChecks,
         report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) -> RunExecutor {
         RunExecutor(
             run.setup(request, with: files, without: unreached, at: context),
             control: context.backend,
-            livenessCheck: { [backend = context.backend] in try await backend.confirmLiveState() },
             shell: shell,
             journal: context.journal,
             time: request.context.time,
@@ -304,17 +302,10 @@ struct RunLauncher: Sendable {
                 drainLimit: run.spec.timeouts.drain,
                 drainAhead: run.spec.drainAhead
             ),
+            checks: checks,
             store: context.backend.runStateStore,
-            gates: gates,
             nodeReplacement: context.backend.nodeReplacement,
             deadNodes: run.poweredOffNode?.control,
-            quorum: quorum,
-            probePods: context.backend.probePods,
-            podNetwork: context.backend.podNetwork,
-            connectionChecks: connectionChecks(for: run, at: context, over: tester),
-            machines: shell,
-            observers: observers,
-            switchOver: settings.switchOver?.switchOver,
             report: report
         )
     }

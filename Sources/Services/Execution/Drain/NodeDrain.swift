@@ -19,7 +19,14 @@ package struct NodeDrain: Sendable {
     /// - Parameters:
     ///   - timeout: for all pods to leave the node and run elsewhere.
     ///   - podTimeout: for one pod to terminate. If nil, only `timeout` applies.
-    package init(_ node: String, _ plan: Plan, as record: RunMetadata, timeout: Duration, podTimeout: Duration?) {
+    package init(
+        _ node: String,
+        _ plan: Plan,
+        as record: RunMetadata,
+        timeout: Duration,
+        podTimeout: Duration?,
+        podsAtOnce: Int?
+    ) {
         (self.node, self.plan, self.record, self.timeout) = (node, plan, record, timeout)
         var spec = RunStateMachineConfiguration(
             waves: [plan.wave(draining: node)],
@@ -30,7 +37,7 @@ package struct NodeDrain: Sendable {
             returnsNodes: false,
             timeouts: RunTimeouts(drain: timeout, pod: podTimeout, nodeReady: timeout, recover: timeout)
         )
-        spec.awaitsManualUncordon = true
+        (spec.awaitsManualUncordon, spec.maxConcurrentEvictions) = (true, podsAtOnce)
         self.spec = spec
     }
 
@@ -41,6 +48,7 @@ package struct NodeDrain: Sendable {
         on control: any ClusterMaintenanceAPI,
         journal: any RunJournal,
         time: any WallClock,
+        checks: RunChecks,
         wasCordoned: Bool,
         commands: NodeCommandSettings,
         for target: NodeSSHTarget,
@@ -69,6 +77,10 @@ package struct NodeDrain: Sendable {
             journal: journal,
             time: time,
             validator: ManualDrainValidator(node: node, proof: proof),
+            checks: checks,
+            store: nil,
+            nodeReplacement: nil,
+            deadNodes: nil,
             report: report
         )
     }

@@ -160,7 +160,7 @@ extension RunExecutor {
     }
 
     private func measureProbePod(_ result: inout Measurement) async throws {
-        guard let probePods else { return }
+        guard let probePods = checks.probePods else { return }
         let effect = RunEffect.measureNode(node: result.node.name)
         do {
             switch try await startProbePod(on: result.node.name, for: effect, probePods) {
@@ -218,7 +218,7 @@ extension RunExecutor {
     }
 
     private func reportGaps(of baseline: RunBaseline, _ results: [Measurement], hasSources: Bool) async throws {
-        if case .skipped(let reason) = connectionChecks { return try await skip(.connectionsToPods, because: reason) }
+        if case .skipped(let reason) = checks.connections { return try await skip(.connectionsToPods, because: reason) }
         guard hasSources else {
             let reason: LocalizableMessage = "no node can open them over SSH, with perl, python3 or curl"
             return try await skip(

@@ -5,7 +5,7 @@ import Support
 
 /// Connects to the real pods on maintained nodes.
 extension RunExecutor {
-    var connections: ConnectionChecker? { if case .made(let checker) = connectionChecks { checker } else { nil } }
+    var connections: ConnectionChecker? { if case .made(let checker) = checks.connections { checker } else { nil } }
 
     /// The nodes that can open connections now, those without maintenance first.
     func sources(except node: String?) -> [Node] {

@@ -44,7 +44,7 @@ extension RunExecutor {
         guard let job = setup.jobs[node], !job.steps.isEmpty else { return nil }
         do {
             _ = try await requireMachine(of: job)
-            if let machines, job.steps.contains(where: \.reboot) {
+            if let machines = checks.machines, job.steps.contains(where: \.reboot) {
                 await tryOrLog { try await machines.recordPodSettings(of: job) }
             }
             return nil

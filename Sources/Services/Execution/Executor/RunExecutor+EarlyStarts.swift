@@ -56,7 +56,7 @@ extension RunExecutor {
             return []
         }
         let leaving = out + earlyStarts.map(\.node)
-        return try await quorum?.reasonToStayUp(leaving: leaving, in: cluster.snapshot) == nil ? earlyStarts : []
+        return try await checks.quorum?.reasonToStayUp(leaving: leaving, in: cluster.snapshot) == nil ? earlyStarts : []
     }
 
     /// Returns the health of the workloads that have pods on the node of `earlyStart`.

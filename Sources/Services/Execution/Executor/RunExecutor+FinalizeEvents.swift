@@ -43,7 +43,7 @@ extension RunExecutor {
         guard let (pod, workloads) = stateMachine.failingPod(on: node) else { return nil }
         try await recordEvent(.podFailed(node: node, pod: pod.id, workloads: workloads))
         guard !pod.ready, pod.startProblem == nil, pod.lastExitReason == nil,
-            let warning = await tryOrLog({ try await probePods?.kubeletWarning(about: pod.id, uid: pod.uid) })
+            let warning = await tryOrLog({ try await checks.probePods?.kubeletWarning(about: pod.id, uid: pod.uid) })
         else { return nil }
         return "was uncordoned, but \(pod.id) fails there: \(warning)"
     }

@@ -6,7 +6,7 @@ import Support
 /// Asks gates: the configured health checks that must pass before the run continues.
 extension RunExecutor {
     func checkGate(_ name: String, _ position: HealthGateTrigger) async throws -> [RunEvent] {
-        guard let gate = setup.gates.first(where: { $0.name == name }), let gates else {
+        guard let gate = setup.gates.first(where: { $0.name == name }), let gates = checks.gates else {
             guard name == RecordedOwnerHealth.gateName else {
                 return [.gateFailed(gate: name, point: position, reason: "nobody knows this gate any more")]
             }

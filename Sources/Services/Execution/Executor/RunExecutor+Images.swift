@@ -10,15 +10,12 @@ extension RunExecutor {
     /// quickly.
     private static let quickPullTime: Duration = .milliseconds(500)
 
-    /// Makes the run pull images before it drains nodes. Call this before `run()`.
-    package func pullImages(by queue: ImagePullQueue?) { imagePulls = queue }
-
     /// Checks the images of the wave's last healthy pods, before any of its nodes is cordoned.
     ///
     /// - Returns: nil if the images do not stand in the way. Otherwise the events that skip nodes, or no events while
     ///   pulls are under way.
     func awaitImages(ofWave number: Int) async throws -> [RunEvent]? {
-        guard let imagePulls, let wave = stateMachine.recorded.waveToValidate, wave.number == number,
+        guard let imagePulls = checks.images, let wave = stateMachine.recorded.waveToValidate, wave.number == number,
             var check = await imageCheck(imagePulls)
         else { return nil }
         let nodes = wave.nodes.filter {
@@ -48,7 +45,7 @@ extension RunExecutor {
 
     /// Starts the pulls for the wave with this index, so that they run while the run waits for something else.
     func pullAhead(forWaveAt index: Int) async {
-        guard let imagePulls, let nodes = stateMachine.spec.waves.dropFirst(index).first?.nodes,
+        guard let imagePulls = checks.images, let nodes = stateMachine.spec.waves.dropFirst(index).first?.nodes,
             let check = await imageCheck(imagePulls)
         else { return }
         let answers = await inBackground { check.answers(for: nodes) }
@@ -57,7 +54,7 @@ extension RunExecutor {
 
     /// Returns the nodes whose last healthy pods may leave now, and starts the pulls for the others.
     func nodesWithImagesInPlace(among nodes: [String]) async -> [String] {
-        guard let imagePulls, let check = await imageCheck(imagePulls) else { return nodes }
+        guard let imagePulls = checks.images, let check = await imageCheck(imagePulls) else { return nodes }
         let answers = await inBackground { nodes.flatMap { check.answers(for: [$0]) } }
         await imagePulls.add(answers.flatMap(\.answer.missingPulls), isUrgent: false)
         return answers.filter { $0.answer.obstacle == nil && $0.answer.missingPulls.isEmpty }.map(\.node)

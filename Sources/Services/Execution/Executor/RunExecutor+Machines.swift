@@ -18,7 +18,7 @@ extension RunExecutor {
 
     /// Saves the machine's state while its connections are tried. After a failure, the first step does it again.
     func saveStateAhead(of name: String) async {
-        guard let machines, let job = setup.jobs[name], job.logsIn else { return }
+        guard let machines = checks.machines, let job = setup.jobs[name], job.logsIn else { return }
         let isSaved = await tryOrLog {
             try await machines.recordMachine(of: job, node: stateMachine.cluster?.node(name))
         }
@@ -28,7 +28,7 @@ extension RunExecutor {
     /// Returns false if the machine keeps no record.
     private func saveState(of job: NodePlaybookSteps) async throws -> Bool {
         let name = job.target.node
-        guard let machines else { return false }
+        guard let machines = checks.machines else { return false }
         // An older state might blame the steps for what a person has changed since.
         if let savedAt = statesSavedAt.removeValue(forKey: name), time.now.since(savedAt) < .seconds(10) { return true }
         if !job.logsIn {
@@ -58,7 +58,7 @@ extension RunExecutor {
             throw FailedAttempt(.noData, "its machine cannot be compared: it has no login")
         }
         let offer = try await compareOffer(of: name)
-        let inspector = job.logsIn ? machines : nil
+        let inspector = job.logsIn ? checks.machines : nil
         try await requireNewLogin(on: name)
         // The first attempt usually passes, so it tests the connections in parallel with the comparison of the machine.
         // A retry tests them only after that comparison has passed, to send fewer requests to other servers.
@@ -85,7 +85,7 @@ extension RunExecutor {
     }
 
     func requireNewLogin(on name: String) async throws {
-        guard let machines, let job = setup.jobs[name], job.logsIn else { return }
+        guard let machines = checks.machines, let job = setup.jobs[name], job.logsIn else { return }
         do { try await machines.logInAgain(for: job) } catch {
             try Task.checkCancellation()
             guard isWaived("lost/login", on: name) else { throw FailedAttempt(.loss, "a new login fails: \(error)") }
@@ -107,7 +107,9 @@ extension RunExecutor {
     }
 
     private func compareOffer(of name: String) async throws -> NodeOfferComparison? {
-        guard let podNetwork, let before = stateMachine.recorded.nodeBaselines[name]?.offer, !before.isEmpty else {
+        guard let podNetwork = checks.podNetwork, let before = stateMachine.recorded.nodeBaselines[name]?.offer,
+            !before.isEmpty
+        else {
             return nil
         }
         let facts = try await podNetwork.nodeFacts(of: name)
@@ -164,7 +166,7 @@ extension RunExecutor {
         within timeout: Duration,
         _ read: @escaping @Sendable (any MachineInspector, NodePlaybookSteps, Node?) async throws -> MachineComparison?
     ) async -> MachineComparison? {
-        guard let machines, let job = setup.jobs[name], job.logsIn else { return nil }
+        guard let machines = checks.machines, let job = setup.jobs[name], job.logsIn else { return nil }
         let node = stateMachine.cluster?.node(name)
         return await tryOrLog { () -> MachineComparison? in
             try await time.withTimeout(timeout) { try await read(machines, job, node) }.flatMap(\.self)

@@ -15,7 +15,7 @@ extension RunExecutor {
         else { return }
         let pods = cluster.pods(on: name)
         var baseline = NodeBaseline()
-        if let podNetwork {
+        if let podNetwork = checks.podNetwork {
             baseline.offer = NodeOfferComparison.offer(
                 of: node,
                 facts: try await podNetwork.nodeFacts(of: name),
@@ -60,7 +60,9 @@ extension RunExecutor {
         // Swarm stops its global services only now. Their ports must be closed here, as they are in the comparison.
         if connections.api == nil { try await control.closeForMaintenance(node: name, owner: setup.run.id) }
         var hasProbePod = false
-        if node.ready, let probePods, case .created = try await findOrCreateProbePod(on: name, probePods) {
+        if node.ready, let probePods = checks.probePods,
+            case .created = try await findOrCreateProbePod(on: name, probePods)
+        {
             hasProbePod = true
         }
         if stateMachine.attempts(of: effect) == nil { machinePaths[name] = nil }
@@ -114,7 +116,7 @@ extension RunExecutor {
     ) async throws -> [NetworkPath] {
         let effect = RunEffect.tryConnections(node: node.name)
         do {
-            guard let probePods,
+            guard let probePods = checks.probePods,
                 case .created(let pod) = try await startProbePod(on: node.name, for: effect, probePods),
                 let address = await connections.address(of: pod, on: node.name)
             else { return [] }

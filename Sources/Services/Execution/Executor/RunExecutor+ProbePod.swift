@@ -12,7 +12,7 @@ extension RunExecutor {
     ///
     /// - Returns: no event if the run does not need the result any more, for example because the node has failed.
     func probe(_ node: String) async throws -> [RunEvent] {
-        guard let probePods else { return [.probeUnavailable(node: node, reason: nil)] }
+        guard let probePods = checks.probePods else { return [.probeUnavailable(node: node, reason: nil)] }
         let effect = RunEffect.runProbePod(node: node)
         let last = stateMachine.attempts(of: effect)?.last
         if last == nil, stateMachine.waitBesideProbe(on: node) != nil {
@@ -33,7 +33,9 @@ extension RunExecutor {
 
     /// Tests the first maintained node at the end of its watch, because some faults begin late.
     func retest(_ node: String) async throws -> [RunEvent] {
-        if let probePods, let refusal = try await testProbePod(on: node, for: .retestNode(node: node), probePods) {
+        if let probePods = checks.probePods,
+            let refusal = try await testProbePod(on: node, for: .retestNode(node: node), probePods)
+        {
             try await skip(.podStart, on: node, because: refusal)
         }
         // An unreachable pod fails the node by its own timeout, unless a person has cordoned the node.
@@ -47,7 +49,7 @@ extension RunExecutor {
     }
 
     func deleteProbePod(_ pod: PodID, on node: String) async throws -> [RunEvent] {
-        do { try await probePods?.deleteProbePod(pod) } catch let error as ClusterAPIError {
+        do { try await checks.probePods?.deleteProbePod(pod) } catch let error as ClusterAPIError {
             report(.notice("\(node): the probe pod \(pod) is left behind, and ends within an hour: \(error)"))
         }
         return []
@@ -101,7 +103,8 @@ extension RunExecutor {
 
     /// Asks the machine only if the Node lists no pause image, as a busy node does. Nodes with the same software share it.
     private func sandboxImage(on name: String) async -> String? {
-        guard let machines, let node = stateMachine.cluster?.node(name), let job = setup.jobs[name], job.logsIn,
+        guard let machines = checks.machines, let node = stateMachine.cluster?.node(name), let job = setup.jobs[name],
+            job.logsIn,
             node.images?.contains(where: { $0.contains("pause") }) != true
         else { return nil }
         let software = "\(node.containerRuntime) \(node.systemImage) \(node.kubeletVersion?.description ?? "")"

@@ -41,7 +41,7 @@ extension RunExecutor {
     ) {
         var answers: [ServiceObservation: ServiceObservation.Answer] = [:]
         var errors: [ServiceObservation.Kind: LocalizableMessage] = [:]
-        for observer in observers {
+        for observer in checks.services {
             do { answers.merge(try await observer.observe()) { $1 } } catch { errors[observer.kind] = "\(error)" }
         }
         try Task.checkCancellation()

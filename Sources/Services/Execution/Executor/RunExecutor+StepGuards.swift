@@ -73,7 +73,7 @@ extension RunExecutor {
             if node.ready { return "the cluster shows it as Ready" }
             return node.unschedulable ? nil : "it is not cordoned any more"
         }
-        let isOut = try await quorum?.reasonNotRejoined(of: name, in: cluster.snapshot) != nil
+        let isOut = try await checks.quorum?.reasonNotRejoined(of: name, in: cluster.snapshot) != nil
         return isOut ? nil : "nothing shows that it is out of service"
     }
 
@@ -165,7 +165,7 @@ extension RunExecutor {
     }
 
     private func reasonOfQuorumCheck(on node: String) async throws -> LocalizableMessage? {
-        guard let quorum, let cluster = stateMachine.cluster,
+        guard let quorum = checks.quorum, let cluster = stateMachine.cluster,
             stateMachine.runningTask(named: node) != nil || cluster.node(node)?.ready == true
         else { return nil }
         let (snapshot, limit) = (cluster.snapshot, Self.quorumCheckTimeout)
@@ -192,7 +192,7 @@ extension RunExecutor {
 
     /// Returns why the watched state of the cluster forbids a playbook step. Nil if it does not.
     private func reasonInCluster(on node: String) async throws -> LocalizableMessage? {
-        guard let cluster = stateMachine.cluster, livenessCheck == nil || !watchFreshness.isStale(at: time.now) else {
+        guard let cluster = stateMachine.cluster, checks.liveness == nil || !watchFreshness.isStale(at: time.now) else {
             return "the cluster cannot be seen"
         }
         if stateMachine.runningTask(named: node) != nil { return nil }

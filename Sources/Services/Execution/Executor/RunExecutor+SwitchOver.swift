@@ -12,7 +12,7 @@ extension RunExecutor {
     ///
     /// - Returns: the reason for a failure, or nil.
     func switchPrimary(_ pod: PodID, _ uid: String) async throws -> LocalizableMessage? {
-        guard let switchOver, !formerPrimaries.contains(uid) else { return nil }
+        guard let switchOver = checks.switchOver, !formerPrimaries.contains(uid) else { return nil }
         guard let primary = stateMachine.cluster?.snapshot.pod(pod), primary.uid == uid, primary.isPrimary else {
             return nil
         }

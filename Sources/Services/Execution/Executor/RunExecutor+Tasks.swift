@@ -130,7 +130,7 @@ extension RunExecutor {
     /// The machine's etcd member must be healthy again, before the next member may leave.
     private func reasonNotRejoined(of machine: String) async throws -> LocalizableMessage? {
         guard let cluster = stateMachine.cluster else { return "the cluster cannot be seen" }
-        return try await quorum?.reasonNotRejoined(of: machine, in: cluster.snapshot)
+        return try await checks.quorum?.reasonNotRejoined(of: machine, in: cluster.snapshot)
     }
 
     /// Returns a failure event: `.taskFailed` if `name` is a running task, otherwise `.nodeFailed`.

@@ -63,7 +63,7 @@ extension RunExecutor {
         rebootedFrom: String? = nil
     ) async throws -> PlaybookStepResult? {
         if rebootedFrom == nil {
-            guard job.steps[step].location == .node, try await machines?.needsRebootAfterUndo(job) == true else {
+            guard job.steps[step].location == .node, try await checks.machines?.needsRebootAfterUndo(job) == true else {
                 return nil
             }
         }
@@ -82,7 +82,8 @@ extension RunExecutor {
         if stateMachine.nodes[node]?.hasFailedInService == true {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)
             // The machine still has its record from before the steps, so the undo is compared with that state too.
-            if machines != nil, job.logsIn, stateMachine.recorded.skippedChecks[.machine]?.contains(node) != true {
+            if checks.machines != nil, job.logsIn, stateMachine.recorded.skippedChecks[.machine]?.contains(node) != true
+            {
                 try await recordEvent(.machineRecorded(node: node))
             }
         }

@@ -12,7 +12,7 @@ extension RunExecutor {
 
     func watchCluster() async throws {
         do {
-            for try await observation in control.observe(asking: livenessCheck, time: time) {
+            for try await observation in control.observe(asking: checks.liveness, time: time) {
                 clusterEventHandler?(observation, time.now)
                 switch observation {
                 case .snapshot(let cluster):

@@ -37,7 +37,7 @@ extension RunExecutor {
         }
         switch verdict {
         case .safe(let waiting):
-            if let reason = try await quorum?.reasonToStayUp(leaving: wave.nodes, in: cluster.snapshot) {
+            if let reason = try await checks.quorum?.reasonToStayUp(leaving: wave.nodes, in: cluster.snapshot) {
                 return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason)
             }
             // A wave that was interrupted might itself be the cause of a worse health, so it must go on.

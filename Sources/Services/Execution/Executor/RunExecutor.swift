@@ -10,31 +10,19 @@ package import Support
 package actor RunExecutor {
     let setup: RunExecutorConfiguration
     let control: any ClusterMaintenanceAPI
-    /// Checks that the API still answers, because a watch can hang without an error. Nil if the watch always reports
-    /// its failures.
-    let livenessCheck: (@Sendable () async throws -> Void)?
     let shell: any NodeShell
     let journal: any RunJournal
     var time: any WallClock
     let validator: any WaveValidator
     let store: (any RunStateStore)?
-    let gates: (any HealthGateChecker)?
     let nodeReplacement: (any NodeReplacementAPI)?
     let deadNodes: (any DeadNodeCleanupOperations)?
-    let quorum: (any QuorumChecker)?
-    let probePods: (any ProbePodAPI)?
-    let podNetwork: (any PodNetworkAPI)?
-    let connectionChecks: ConnectionChecks
-    let machines: (any MachineInspector)?
-    let observers: [any ServiceObserver]
-    let switchOver: PrimarySwitchover?
+    let checks: RunChecks
     let report: @Sendable (RunProgressUpdate) -> Void
     /// Waits until a burst of inputs is fully queued, so that the state machine decides once for all of them.
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
-    /// Nil if the orchestrator's pods show no images, and in a rehearsal.
-    var imagePulls: ImagePullQueue?
     /// The UIDs of the unreachable pods whose workload was reached on another node. That is asked only once.
     var podsWithReachedSibling: Set<String> = []
     /// The paths of each drained machine that have worked, while its probe pod still starts.
@@ -100,50 +88,34 @@ package actor RunExecutor {
     package init(
         _ setup: RunExecutorConfiguration,
         control: any ClusterMaintenanceAPI,
-        livenessCheck: (@Sendable () async throws -> Void)? = nil,
         shell: any NodeShell,
         journal: any RunJournal,
         time: any WallClock,
         validator: any WaveValidator,
-        store: (any RunStateStore)? = nil,
-        gates: (any HealthGateChecker)? = nil,
-        nodeReplacement: (any NodeReplacementAPI)? = nil,
-        deadNodes: (any DeadNodeCleanupOperations)? = nil,
-        quorum: (any QuorumChecker)? = nil,
-        probePods: (any ProbePodAPI)? = nil,
-        podNetwork: (any PodNetworkAPI)? = nil,
-        connectionChecks: ConnectionChecks = .unsupported,
-        machines: (any MachineInspector)? = nil,
-        observers: [any ServiceObserver] = [],
-        switchOver: PrimarySwitchover? = nil,
+        checks: RunChecks,
+        store: (any RunStateStore)?,
+        nodeReplacement: (any NodeReplacementAPI)?,
+        deadNodes: (any DeadNodeCleanupOperations)?,
         waitForPendingInputs: @escaping @Sendable () async -> Void = {},
         report: @escaping @Sendable (RunProgressUpdate) -> Void
     ) {
         self.waitForPendingInputs = waitForPendingInputs
         self.setup = setup
         self.control = control
-        self.livenessCheck = livenessCheck
         self.shell = shell
         self.journal = journal
         self.time = time
         self.validator = validator
         self.store = store
-        self.gates = gates
         self.nodeReplacement = nodeReplacement
         self.deadNodes = deadNodes
-        self.quorum = quorum
-        self.probePods = probePods
-        self.podNetwork = podNetwork
-        self.connectionChecks = connectionChecks
-        self.machines = machines
-        self.observers = observers
-        self.switchOver = switchOver
+        self.checks = checks
         self.report = report
         var spec = setup.spec
         spec.run = setup.run.id
         spec.hasBeforeDrain = setup.nodeCommands.beforeDrain != nil
         spec.hasAfterReturn = setup.nodeCommands.afterReturn != nil
-        if case .made(let checker) = connectionChecks, checker.api != nil { spec.podCheck?.checksConnections = true }
+        if case .made(let checker) = checks.connections, checker.api != nil { spec.podCheck?.checksConnections = true }
         stateMachine = RunStateMachine(spec)
         conditions = MaintenanceNodeConditionTracker(of: setup.run.id)
     }
@@ -286,7 +258,7 @@ package actor RunExecutor {
             group.addTask { await tryOrLog { try await self.watchCluster() } }
             group.addTask { await tryOrLog { try await self.renewLeaseRepeatedly() } }
             group.addTask { await tryOrLog { try await self.watchWaits() } }
-            if let imagePulls { group.addTask { await imagePulls.run() } }
+            if let imagePulls = checks.images { group.addTask { await imagePulls.run() } }
             defer { group.cancelAll() }
             do { return .success(try await loop(in: &group)) } catch { return .failure(error) }
         }.get()
@@ -312,7 +284,7 @@ package actor RunExecutor {
                     .drifted(reason: "the disk of the state folder is full: make room there, and go on")
                 )
             }
-            if livenessCheck != nil, watchFreshness.isStale(at: time.now) {
+            if checks.liveness != nil, watchFreshness.isStale(at: time.now) {
                 // This computer might have been asleep, so decide nothing until the watch is up to date. Otherwise the
                 // run could report a false timeout.
                 pending = []

@@ -154,6 +154,10 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             journal: self,
             time: executor,
             validator: validationCache?.cachingValidator(validator, time: executor) ?? validator,
+            checks: .ofSimulation(),
+            store: nil,
+            nodeReplacement: nil,
+            deadNodes: nil,
             waitForPendingInputs: { [executor] in await executor.waitUntilIdle() },
             report: { _ in }
         )

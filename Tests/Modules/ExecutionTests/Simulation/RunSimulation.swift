@@ -202,6 +202,10 @@ struct RunSimulation {
             unreachableNodes: unreachableNodes
         )
         (setup.onceJobs, setup.nodeCommands) = (Array(onceJobs.values), nodeCommands)
+        var checks = RunChecks.ofSimulation()
+        checks.gates = gates.map { ObservedGates(gates: $0, backend: ports) }
+        (checks.quorum, checks.probePods, checks.connections) = (quorum, probePods, connectionChecks)
+        (checks.machines, checks.services) = (inspector, observers)
         return RunExecutor(
             setup,
             control: wrapControl(ports),
@@ -209,13 +213,10 @@ struct RunSimulation {
             journal: ports,
             time: stage,
             validator: validator,
+            checks: checks,
             store: storesStateInCluster ? ports : nil,
-            gates: gates.map { ObservedGates(gates: $0, backend: ports) },
-            quorum: quorum,
-            probePods: probePods,
-            connectionChecks: connectionChecks,
-            machines: inspector,
-            observers: observers,
+            nodeReplacement: nil,
+            deadNodes: nil,
             report: report
         )
     }
