@@ -138,7 +138,7 @@ PREFIX ?= $(if $(DESTDIR)$(filter 0,$(shell id -u)),/usr/local,$(HOME)/.local)
 install: ## Install the optimised program, its manual and completion; PREFIX is /usr/local, or ~/.local without root
 	@scripts/install.sh check '$(PREFIX)' '$(DESTDIR)'
 	@# A current program is not built again, so `sudo make install` needs no Swift.
-	@[ -x dist/evenkeel ] && [ -z "$$(find Package.swift Sources playbooks packaging docs -newer dist/evenkeel -print -quit)" ] || \
+	@[ -x dist/evenkeel ] && [ -z "$$(find Package.swift Sources playbooks po packaging docs -newer dist/evenkeel -print -quit)" ] || \
 	  $(MAKE) program
 	@scripts/install.sh add '$(PREFIX)' '$(DESTDIR)'
 

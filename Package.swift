@@ -159,7 +159,7 @@ let package = Package(
         module(
             "Services/Reporting",
             ["Availability", "CEmbeddedFiles", "ClusterModel", "Planning", "Rollout", "Support"],
-            embedded: ["HTML/page.css", "Localization/ko.po"]
+            embedded: ["HTML/page.css"]
         ),
         module(
             "Services/Operations",

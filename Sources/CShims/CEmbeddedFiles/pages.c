@@ -4,7 +4,7 @@
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
 const EmbeddedText embedded_ko_po = (const unsigned char[]){
-#embed "../../Services/Reporting/Localization/ko.po" suffix(, 0)
+#embed "../../../po/ko.po" suffix(, 0)
 };
 const EmbeddedText embedded_page_css = (const unsigned char[]){
 #embed "../../Services/Reporting/HTML/page.css" suffix(, 0)

@@ -80,6 +80,11 @@ package struct NodeTimeline: Sendable {
     package var phase: NodePhase { place.progress.phase }
     /// True if the node has got its maintenance, and is back in service.
     package var isMaintained: Bool { (phase == .returned || phase == .recovered) && !isUndone && !place.hasNextVersion }
+    /// Set if the node has passed its checks, but no longer has its update.
+    package var rollback: LocalizableMessage? {
+        isUndone && (phase == .returned || phase == .recovered)
+            ? "is back in service, but its update was rolled back" : nil
+    }
     /// True if the node is maintained, or needed nothing.
     package var isDone: Bool { isMaintained || phase == .skipped && skipReason == nil }
     package var outOfService: Duration { outOfServicePeriods.map(\.interval).duration }

@@ -23,10 +23,7 @@ extension Plan {
 extension [NodeTimeline] {
     package var skippedEntries: [SkippedNodeEntry] {
         sorted { $0.name < $1.name }.compactMap { node in
-            let isRolledBack = node.isUndone && [.returned, .recovered].contains(node.phase)
-            let rollback: LocalizableMessage? =
-                isRolledBack ? "is back in service, but its update was rolled back" : nil
-            return (node.skipReason ?? rollback).map { SkippedNodeEntry(node: node.name, reason: $0) }
+            (node.skipReason ?? node.rollback).map { SkippedNodeEntry(node: node.name, reason: $0) }
         }
     }
 }

@@ -259,7 +259,7 @@ package struct RunStatusReport: Encodable {
                 failure: progress.phase == .failed ? progress.failure?.reason : nil,
                 output: progress.phase == .failed ? failedStep.flatMap { lastLines(of: $0.output) } : nil
             )
-            entry.isRolledBack = timeline.isUndone && [.returned, .recovered].contains(progress.phase)
+            if let rollback = timeline.rollback { (entry.isRolledBack, entry.explanation) = (true, rollback) }
             entry.mayHang = present?.mayHang(at: now) == true
             entry.wasUncordonedAfterSkip = progress.phase == .skipped && !progress.isUntouched && !isCordoned
             entry.isRequired = stateMachine.recorded.isRequired(node)
