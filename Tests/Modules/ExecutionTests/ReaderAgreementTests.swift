@@ -30,6 +30,6 @@ struct ReaderAgreementTests {
             simulation.change { $0.switchOn() }
         }
         #expect(simulation.events.count > 5)
-        #expect(JournalReaders(simulation).disagreements() == [], "seed \(seed)")
+        #expect(JournalReaders(simulation).disagreements(afterEveryEvent: true) == [], "seed \(seed)")
     }
 }

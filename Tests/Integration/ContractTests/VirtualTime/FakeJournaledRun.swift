@@ -14,7 +14,7 @@ struct FakeJournaledRun {
     /// The start conditions of the run's last process.
     var terms = RunStartSettings()
     var window: SimulatedMaintenanceWindow?
-    private var timeline: RunTimeline
+    private(set) var timeline: RunTimeline
     /// The state that results from replaying `events`.
     private(set) var rollout: RunStateMachine
     /// True if the state folder has the journal. Otherwise `events` come from the copy in the cluster.

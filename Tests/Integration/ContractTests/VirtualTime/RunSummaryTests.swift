@@ -1,5 +1,8 @@
+import Availability
 import ClusterModel
 import Execution
+import Foundation
+import Reporting
 import Rollout
 import Testing
 
@@ -87,6 +90,38 @@ struct RunSummaryTests {
         run.loseJournal()
         #expect(run.summary(isAtWork: false).stopCause == stop)
         #expect(run.summary(isAtWork: false).doneNodes == ["a"])
+    }
+
+    @Test func `a takeover changes neither the cause of an API outage nor the times of its node`() throws {
+        let readiness = NodeReadiness(staticPods: [PodID(namespace: "kube-system", name: "kube-apiserver-a")])
+        var events = Self.canary
+        events.insert(.readinessRecorded(node: "a", readiness: readiness), at: 1)
+        var run = run(events, gap: .seconds(10))
+        func at(_ second: Int) -> Instant { SimulatedMaintenanceWindow.start + .seconds(second) }
+        let periods = [(0, 45, true), (45, 65, false), (65, 100, true)].map {
+            ProbeStatusPeriod(start: at($0), end: at($1), isUp: $2, sinceLastSuccess: .zero)
+        }
+        let id = ProbeID(workload: "kube-system/control-plane", name: "API", source: "api", interval: .seconds(1))
+        func report() -> AvailabilityReport {
+            let (record, plan) = (run.timeline.record, run.timeline.plan)
+            let entry = AvailabilityHistory.RunLoadedFromJournal(
+                run: record,
+                plan: plan,
+                events: run.events,
+                samples: []
+            )
+            return RunReportBuilder(entry, probes: [ProbeMeasurements(id, sources: [periods])], now: at(100))
+                .availabilityReport(in: .gmt)
+        }
+        let before = report()
+        run.loseJournal()
+        let after = report()
+        #expect(before.controlPlane?.figures.secondsDownPlanned == 20)
+        #expect(after.controlPlane?.outages == before.controlPlane?.outages)
+        let times = [before, after].map {
+            $0.runs[0].maintenances.map { [$0.outOfService, $0.drain, $0.service + $0.return] }
+        }
+        #expect(times[0] == times[1])
     }
 
     @Test func `a resumed pause does not reappear when only the copy in the cluster is left`() {

@@ -5,21 +5,17 @@ import Foundation
 import Operations
 import Planning
 import Rollout
-import Synchronization
 
 @testable import Reporting
 
 /// Shows a simulated journal to `status`, the reports, the hooks and the scheduler.
 struct JournalReaders {
-    /// The hashes of the journals that were compared. Runs that crash at different points begin alike.
-    private static let compared = Mutex<Set<Int>>([])
 
-    private let outline: RunStateMachineConfiguration
     private let events: [TimestampedRunEvent]
     private var plan: Plan
 
     init(_ simulation: RunSimulation, on machine: String = CrashableBackend.firstMachine) {
-        outline = simulation.outline
+        let outline = simulation.outline
         events = simulation.state.disks[machine, default: []].compactMap { line in
             line.event.map { TimestampedRunEvent(at: line.at, event: $0) }
         }
@@ -34,16 +30,12 @@ struct JournalReaders {
         plan.tasks = outline.tasks
     }
 
-    /// Compares the readers after each event from this index on, with and without a process.
-    func disagreements(from start: Int = 0) -> [String] {
-        var hasher = Hasher()
-        hasher.combine(outline.waves.map(\.nodes))
+    /// Compares the readers with and without a process, after every event or only after the last one.
+    func disagreements(afterEveryEvent: Bool) -> [String] {
         var histories = [true, false].map { RunHistory(.first, plan, hasProcess: $0) }
         for (index, entry) in events.enumerated() {
-            hasher.combine(entry.event)
             for place in histories.indices { histories[place].add([entry]) }
-            let hash = hasher.finalize()
-            guard index >= start, Self.compared.withLock({ $0.insert(hash).inserted }) else { continue }
+            guard afterEveryEvent || index == events.count - 1 else { continue }
             let found = histories.flatMap { disagreements(on: $0, now: entry.at) }
             if !found.isEmpty { return found.map { "the readers disagree after \(entry.event): \($0)" } }
         }

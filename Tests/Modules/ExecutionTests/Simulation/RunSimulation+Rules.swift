@@ -18,18 +18,17 @@ struct EndlessWait: Error {}
 /// 4. A resume or a takeover changes no verdict, so the cluster's copy has the same facts as the journal.
 /// 5. A step that breaks something reaches one node, and one more after each repair. No ending of the run returns that
 ///    node to service unfit.
-/// 6. After every event, all readers of the journal agree. The quick tests check that only in `ReaderAgreementTests`.
+/// 6. All readers of the journal agree. Only thorough tests check that here, and `ReaderAgreementTests` after every event.
 extension RunSimulation {
     /// Runs one process, and adds the rules that it breaks to `brokenRules`.
     func runCheckingRules(_ executor: RunExecutor, on machine: String) async throws -> RunFinalStatus {
         change { ($0.waveGates, $0.lastProgress) = (Set(outline.gates.waves), stage.now) }
-        let knownEvents = state.disks[machine, default: []].count { $0.event != nil }
         defer {
             checkFinishedWork(on: machine)
             checkCopy(againstJournalOf: machine)
             change { $0.checkSpreadOfHarm() }
             if TestThoroughness.isEnabled {
-                let found = JournalReaders(self, on: machine).disagreements(from: knownEvents)
+                let found = JournalReaders(self, on: machine).disagreements(afterEveryEvent: false)
                 change { $0.brokenRules += found }
             }
         }
