@@ -5,9 +5,9 @@ tests:
 - name: a fast burn gives one alert, although two processes serve it
   interval: 1m
   input_series:
-  - series: 'evenkeel_objective_felt_burn_rate{cluster="shop", objective="shop/*", target="99.9%", window="3600s", instance="watch"}'
+  - series: 'evenkeel_error_budget_burn_rate{cluster="shop", objective="shop/*", target="99.9%", window="3600s", instance="watch"}'
     values: 14x9 20x9 0x9
-  - series: 'evenkeel_objective_felt_burn_rate{cluster="shop", objective="shop/*", target="99.9%", window="3600s", instance="run"}'
+  - series: 'evenkeel_error_budget_burn_rate{cluster="shop", objective="shop/*", target="99.9%", window="3600s", instance="run"}'
     values: 14x9 20x9 0x9
   alert_rule_test:
   - {eval_time: 9m, alertname: EvenkeelErrorBudgetBurnsFast}
@@ -24,7 +24,7 @@ tests:
 - name: a slow burn
   interval: 1m
   input_series:
-  - series: 'evenkeel_objective_felt_burn_rate{cluster="shop", objective="shop/*", target="99.9%", window="86400s"}'
+  - series: 'evenkeel_error_budget_burn_rate{cluster="shop", objective="shop/*", target="99.9%", window="86400s"}'
     values: 2x19 4x19 2x9
   alert_rule_test:
   - {eval_time: 19m, alertname: EvenkeelErrorBudgetBurnsSlowly}
@@ -40,9 +40,9 @@ tests:
 - name: a missed objective ends when a note excludes the incident
   interval: 1m
   input_series:
-  - series: 'evenkeel_objective_felt_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="applied"}'
+  - series: 'evenkeel_objective_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="applied"}'
     values: 1x9 0x9 1x9
-  - series: 'evenkeel_objective_felt_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="ignored"}'
+  - series: 'evenkeel_objective_met{cluster="shop", objective="shop/*", target="99.9%", exclusions="ignored"}'
     values: 1x9 0x19
   alert_rule_test:
   - {eval_time: 9m, alertname: EvenkeelObjectiveMissed}
