@@ -51,9 +51,9 @@ private enum JournalBenchmarkData {
         plan: ""
     )
 
-    static var rollout: RunStateMachine {
+    static var rollout: RunView {
         let nodes = waves.flatMap { $0 }
-        return RunStateMachine(
+        return RunView(
             RunStateMachineConfiguration(
                 waves: waves.enumerated().map { Wave(number: $0.offset + 1, rounds: 1, nodes: $0.element, moves: []) },
                 steps: Dictionary(uniqueKeysWithValues: nodes.map { ($0, ["patch"]) })

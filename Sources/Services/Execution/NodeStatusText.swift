@@ -4,7 +4,7 @@ package import Rollout
 
 /// Describes, in one line, the state of a node in a run and the node's next action.
 package struct NodeStatusText {
-    let stateMachine: RunStateMachine
+    let recorded: RecordedRun
     /// The reason why the run has stopped, is stopping, or is waiting. Nil if the run continues as planned.
     let reason: LocalizableMessage?
     let isRunning: Bool
@@ -13,18 +13,18 @@ package struct NodeStatusText {
     /// Prepares the descriptions for the nodes of a run.
     ///
     /// - Parameter isRunning: true if an Evenkeel process is executing the run at the moment.
-    package init(_ stateMachine: RunStateMachine, reason: LocalizableMessage?, isRunning: Bool) {
-        self.stateMachine = stateMachine
+    package init(_ recorded: RecordedRun, reason: LocalizableMessage?, isRunning: Bool) {
+        self.recorded = recorded
         self.reason = reason
         self.isRunning = isRunning
-        laterWaves = stateMachine.recorded.laterWaves
+        laterWaves = recorded.laterWaves
     }
 
     package func text(of node: String) -> LocalizableMessage {
-        guard let progress = stateMachine.nodes[node] else { return "is not in the plan" }
+        guard let progress = recorded.nodes[node] else { return "is not in the plan" }
         switch progress.phase {
-        case .pending where stateMachine.conclusion == .aborted,
-            .recovered where stateMachine.conclusion == .aborted && laterWaves[node]?.version != nil:
+        case .pending where recorded.conclusion == .aborted,
+            .recovered where recorded.conclusion == .aborted && laterWaves[node]?.version != nil:
             return "not done, because the run was aborted"
         case .pending: return waiting(node)
         case .admitted, .draining: return draining(progress)
@@ -45,8 +45,8 @@ package struct NodeStatusText {
     }
 
     private func waiting(_ node: String) -> LocalizableMessage {
-        if stateMachine.recorded.isSkipPermanent(node) { return "is about to be skipped" }
-        if stateMachine.currentWave?.nodes.contains(node) == true {
+        if recorded.isSkipPermanent(node) { return "is about to be skipped" }
+        if recorded.currentWave?.nodes.contains(node) == true {
             return reason ?? (isRunning ? "its wave's proof is next" : "its wave has not begun")
         }
         return "waits for wave \(laterWaves[node]?.number ?? 0)"
@@ -64,17 +64,17 @@ package struct NodeStatusText {
     }
 
     private func inMaintenance(_ node: String, _ progress: NodeProgress) -> LocalizableMessage {
-        let steps = stateMachine.spec.steps[node, default: []]
+        let steps = recorded.spec.steps[node, default: []]
         guard progress.stepsDone < steps.count else { return withProcessNote("drained") }
         let name: LocalizableMessage =
             "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
         if let remark = progress.remark { return "stays cordoned: \(remark)" }
-        if stateMachine.spec.drainAhead != nil, progress.awaitsFirstStep {
+        if recorded.spec.drainAhead != nil, progress.awaitsFirstStep {
             return withProcessNote("drained ahead; its maintenance begins when another node is back")
         }
         if progress.rebootedFrom != nil { return withProcessNote("\(name): the machine reboots") }
         if isRunning { return "drained; at \(name)" }
-        if stateMachine.recorded.isBetweenSteps(node) { return "cordoned and drained; \(name) is next" }
+        if recorded.isBetweenSteps(node) { return "cordoned and drained; \(name) is next" }
         return "cordoned and drained; \(name) is next, and may have begun"
     }
 

@@ -89,9 +89,9 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
     /// Returns a copy of this state with the current waves of the run.
     ///
     /// - Parameter planned: the run's original waves.
-    package func withWaves(of stateMachine: RunStateMachine, planned: [Wave]) -> RunStateStoredInCluster {
+    package func withWaves(of recorded: RecordedRun, planned: [Wave]) -> RunStateStoredInCluster {
         var copy = self
-        let waves = zip(1..., stateMachine.spec.waves).map { position, wave in
+        let waves = zip(1..., recorded.spec.waves).map { position, wave in
             var stored = PlannedWave(wave)
             if wave.number != position { stored.number = wave.number }
             return stored
@@ -100,8 +100,8 @@ package struct RunStateStoredInCluster: Hashable, Sendable, Codable {
         copy.isReplanned = waves != planned.map(PlannedWave.init)
         // The run is observing the canary nodes. It compares the healthy pod counts with those from before the canary
         // wave. So store those earlier counts.
-        if stateMachine.recorded.soakEnd != nil {
-            copy.baseline = stateMachine.recorded.healthyPodsAtWaveStart.sorted { $0.key < $1.key }
+        if recorded.soakEnd != nil {
+            copy.baseline = recorded.healthyPodsAtWaveStart.sorted { $0.key < $1.key }
                 .map { WorkloadHealth(workload: $0.key, healthy: $0.value).compactText }
         }
         return copy

@@ -113,7 +113,7 @@ package struct UnattendedOperations: Sendable {
         _ settings: Settings,
         _ isRequired: (String) -> Bool
     ) async throws -> [String] {
-        guard let baseline = run.stateMachine.recorded.baseline?.services else { return [] }
+        guard let baseline = run.recorded.baseline?.services else { return [] }
         let balancer = access.loadBalancerSettings(settings)
         let observers = try await ServiceObservers(settings, balancer: balancer, access.ssh(settings), in: cluster)
         var answers: [ServiceObservation: ServiceObservation.Answer] = [:]

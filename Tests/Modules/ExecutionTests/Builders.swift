@@ -30,7 +30,7 @@ extension RunStateMachineConfiguration {
     }
 }
 
-extension RunStateMachine {
+extension RunView {
     init(_ spec: RunStateMachineConfiguration, after events: [RunEvent], at instant: Instant = RunSimulation.start) {
         self.init(spec)
         for event in events { apply(event, at: instant) }

@@ -91,10 +91,10 @@ struct ChaosTests {
     private func expectConsistentStatus(_ simulation: RunSimulation, _ conclusion: RunFinalStatus?, _ comment: Comment)
     {
         let outline = RunStateMachineConfiguration(waves: simulation.outline.waves, steps: [:])
-        let rollout = RunStateMachine(outline, after: simulation.events, at: simulation.stage.now)
+        let rollout = RunView(outline, after: simulation.events, at: simulation.stage.now)
         if conclusion != nil { #expect(rollout.conclusion == conclusion, comment) }
         if case .halted(let reason) = conclusion { #expect(!reason.isEmpty, comment) }
-        let words = NodeStatusText(rollout, reason: rollout.stopReason, isRunning: false)
+        let words = NodeStatusText(rollout.recorded, reason: rollout.stopReason, isRunning: false)
         for name in simulation.waves.joined() { #expect(!words.text(of: name).isEmpty, comment) }
         let cordoned = Set(simulation.state.nodes.values.filter { $0.cordonOwner == "run-1" }.map(\.name))
         let known = Set(rollout.recorded.cordonedNodes)

@@ -165,7 +165,7 @@ struct CrashRecoveryTests {
             var voyage = RunSimulation(seed: 1, workers: 4, apps: 3, waveSize: 2)
             guard try voyage.runProcess(dyingAt: crashPoint) == nil else { return nil }
             voyage.validator = judge
-            let nodes = RunStateMachine(voyage.outline, after: voyage.events, at: voyage.stage.now).nodes
+            let nodes = RunView(voyage.outline, after: voyage.events, at: voyage.stage.now).nodes
             return nodes.filter { $0.value.isCordoned && $0.value.phase == .inMaintenance }.keys.min().map {
                 (voyage, $0)
             }

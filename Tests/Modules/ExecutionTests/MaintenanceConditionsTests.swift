@@ -10,14 +10,14 @@ struct MaintenanceConditionsTests {
     /// A run's state together with its node conditions.
     private struct RunWithConditions {
         private let now = Instant(milliseconds: 1_800_000_000_000)
-        private var rollout: RunStateMachine
+        private var rollout: RunView
         private var signs = MaintenanceNodeConditionTracker(of: "run-1")
 
         init(past: [RunEvent] = [], leftovers: [String] = [], returns: Bool = true) {
             var outline = RunStateMachineConfiguration([["a"], ["b"]])
             outline.returnsNodes = returns
             outline.expected = ExpectedDurations(maintenance: .seconds(3540), round: .seconds(60))
-            rollout = RunStateMachine(outline, after: past, at: now)
+            rollout = RunView(outline, after: past, at: now)
             var nodes = leftovers.map(Node.small)
             for index in nodes.indices { nodes[index].hasMaintenanceConditions = true }
             signs.begin(with: Cluster(nodes: nodes))
@@ -28,7 +28,7 @@ struct MaintenanceConditionsTests {
             var shown: [String: [String]] = [:]
             for event in events {
                 rollout.apply(event, at: now)
-                for (node, all) in signs.apply(event, at: now, in: rollout) {
+                for (node, all) in signs.apply(event, at: now, in: rollout.recorded) {
                     shown[node] = all.map { "\($0.kind): \($0.message)" }
                 }
             }

@@ -6,9 +6,9 @@ import Testing
 /// Tests the status text of a node in `status` and in the progress table.
 struct NodeStatusTextTests {
     private func statusText(_ node: String, _ waves: [[String]], _ events: [RunEvent]) -> String {
-        let rollout = RunStateMachine(RunStateMachineConfiguration(waves, steps: ["patch", "restart"]), after: events)
+        let rollout = RunView(RunStateMachineConfiguration(waves, steps: ["patch", "restart"]), after: events)
         return NodeStatusText(
-            rollout,
+            rollout.recorded,
             reason: rollout.conclusion?.whyHalted.map { LocalizableMessage($0) },
             isRunning: false
         ).text(of: node).description

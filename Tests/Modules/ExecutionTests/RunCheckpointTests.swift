@@ -12,28 +12,28 @@ struct RunCheckpointTests {
         _ events: [TimestampedRunEvent],
         of outline: RunStateMachineConfiguration
     ) throws -> RunStateStoredInCluster {
-        var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
+        var (rollout, digest) = (RunView(outline), RunCheckpoint())
         for entry in events {
             digest.add(entry, to: rollout.recorded)
             rollout.apply(entry.event, at: entry.at)
         }
         let state = RunStateStoredInCluster(run: .first, holder: "a", user: "ops@a", savedAt: RunSimulation.start)
-            .withWaves(of: rollout, planned: outline.waves)
+            .withWaves(of: rollout.recorded, planned: outline.waves)
         return try RunStateStoredInCluster(text: try state.withCheckpoint(digest).text())
     }
 
     private static func fold(
         _ events: [TimestampedRunEvent],
         _ outline: RunStateMachineConfiguration
-    ) -> RunStateMachine {
-        var rollout = RunStateMachine(outline)
+    ) -> RunView {
+        var rollout = RunView(outline)
         for entry in events { rollout.apply(entry.event, at: entry.at) }
         rollout.apply(.resumed, at: RunSimulation.start)
         return rollout
     }
 
     /// Returns the run that a takeover gets after these events. Expects it to equal the run of the journal.
-    private static func takeover(of waves: [[String]], after events: [RunEvent]) throws -> RunStateMachine {
+    private static func takeover(of waves: [[String]], after events: [RunEvent]) throws -> RunView {
         let outline = RunStateMachineConfiguration(waves, steps: [])
         let journal = events.map { TimestampedRunEvent(at: RunSimulation.start, event: $0) }
         let taken = fold(try kept(journal, of: outline).replayEvents, outline)
@@ -147,7 +147,7 @@ struct RunCheckpointTests {
         #expect(attempts > 3)
     }
 
-    private static func expect(_ taken: RunStateMachine, toBeAs whole: RunStateMachine, _ comment: Comment) {
+    private static func expect(_ taken: RunView, toBeAs whole: RunView, _ comment: Comment) {
         #expect(taken.waveIndex == whole.waveIndex, comment)
         #expect(taken.spec.waves.map(\.nodes) == whole.spec.waves.map(\.nodes), comment)
         #expect(taken.spec.waves.map(\.number) == whole.spec.waves.map(\.number), comment)
@@ -208,7 +208,7 @@ struct RunCheckpointTests {
             let id = WorkloadID(kind: "Deployment", namespace: "team-\(number % 200)", name: "service-\(number)-api")
             return WorkloadHealth(workload: id, healthy: 12)
         }
-        var (rollout, digest) = (RunStateMachine(outline), RunCheckpoint())
+        var (rollout, digest) = (RunView(outline), RunCheckpoint())
         var now = RunSimulation.start
         func add(_ event: RunEvent) {
             now = now + .seconds(3)
@@ -241,7 +241,8 @@ struct RunCheckpointTests {
             // Measure only every sixth wave.
             if index % 6 == 0 {
                 let state = RunStateStoredInCluster(run: .first, holder: "a", user: "ops@laptop", savedAt: now)
-                let text = try state.withWaves(of: rollout, planned: outline.waves).withCheckpoint(digest).text()
+                let text = try state.withWaves(of: rollout.recorded, planned: outline.waves).withCheckpoint(digest)
+                    .text()
                 largest = max(largest, text.utf8.count)
             }
             add(.waveFinished(wave: index + 1))

@@ -19,7 +19,7 @@ struct RunGuardTests {
         run.allowUndo()
         run.change { $0.links["a"] = ConnectionFaults(refusesLease: RunSimulation.seconds(400...4000)) }
         #expect(try run.runProcess()?.whyHalted?.contains("403") == true)
-        #expect(RunStateMachine(run.outline, after: run.events).nodes["n001"]?.failure?.phase == .inMaintenance)
+        #expect(RunView(run.outline, after: run.events).nodes["n001"]?.failure?.phase == .inMaintenance)
         run.change { $0.links = [:] }
         try run.finish()
     }

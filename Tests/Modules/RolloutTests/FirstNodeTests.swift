@@ -31,7 +31,7 @@ struct FirstNodeTests {
         var fresh = admitted()
         #expect(fresh.record(Self.cordons) == [.eviction(of: "p")])
         var machine = withStepOnA()
-        #expect(machine.stateMachine.waitDescription(of: "b")?.reason == "a goes first, to test the playbook")
+        #expect(machine.run.waitDescription(of: "b")?.reason == "a goes first, to test the playbook")
         #expect(machine.record(.patched(), .verified(node: "a")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.eviction(of: "r", from: "b")])
     }

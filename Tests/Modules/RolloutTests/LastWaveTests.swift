@@ -12,12 +12,12 @@ struct LastWaveTests {
         #expect(machine.play(wave: 2, on: "b") == [.record(.halted(reason: "\(reason)", code: .lastWave))])
         machine.record(.halted(reason: "\(reason)", code: .lastWave))
         #expect(
-            machine.stateMachine.recorded.haltCode == .lastWave && machine.stateMachine.recorded.cordonedNodes.isEmpty
+            machine.run.recorded.haltCode == .lastWave && machine.run.recorded.cordonedNodes.isEmpty
         )
         var next = StateMachineHarness(waves).begun(.maintained() + [.waveFinished(wave: 1)])
         next.play(wave: 2, on: "b")
         #expect(next.record(.halted(reason: "\(reason)", code: .lastWave), .resumed) == [.validateWave(wave: 3)])
-        #expect(next.stateMachine.recorded.conclusion == nil)
+        #expect(next.run.recorded.conclusion == nil)
     }
 
     @Test func `no node after the last wave starts early`() {
@@ -31,6 +31,6 @@ struct LastWaveTests {
         machine.record(.failed(.inMaintenance, "exit status 1"), .waveFinished(wave: 1))
         #expect(machine.play(wave: 2, on: "b") == [.halt("\(reason), but a: exit status 1")])
         machine.record(.halted(reason: "\(reason), but a: exit status 1"))
-        #expect(machine.stateMachine.recorded.haltCode == .other)
+        #expect(machine.run.recorded.haltCode == .other)
     }
 }

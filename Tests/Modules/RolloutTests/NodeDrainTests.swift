@@ -146,14 +146,14 @@ struct NodeDrainTests {
     @Test(arguments: [true, false])
     func `a pod that came back to its cordoned node is not evicted again after a resume`(isReady: Bool) {
         let machine = resumed(tolerant("web-new", ready: isReady, age: isReady ? -20 : nil))
-        #expect(machine.stateMachine.podsToLeave("a") == 1, "the one that was always there still has to leave")
+        #expect(machine.run.podsToLeave("a") == 1, "the one that was always there still has to leave")
     }
 
     @Test func `a pod that arrived after an uncordon is evicted like any other`() {
         var machine = resumed(tolerant("web-new", age: -20), .uncordoned(node: "a"))
         machine.admit(1)
         machine.record(.cordoned(node: "a"))
-        #expect(machine.stateMachine.podsToLeave("a") == 2)
+        #expect(machine.run.podsToLeave("a") == 2)
     }
 
     @Test func `a pod that goes down with its node uses its budget until the node is back`() {

@@ -75,7 +75,7 @@ struct NodeReturnTests {
         let reason = "was back in service, and has not been Ready for 1 min"
         let failure = RunEvent.failed(.returned, reason)
         machine.observe()
-        #expect(machine.stateMachine.waveWaitDescription()?.reason == "a was back in service, and is not Ready now")
+        #expect(machine.run.waveWaitDescription()?.reason == "a was back in service, and is not Ready now")
         #expect(machine.observe(after: .seconds(60)).contains(.record(failure)))
         #expect(!machine.record(failure).contains(.record(failure)))
     }

@@ -39,7 +39,7 @@ struct OnlyNodeRolloutTests {
         #expect(machine.record(.patched()) == [.record(.verified(node: "a"))])
         #expect(machine.record(.verified(node: "a"), .uncordoned(node: "a")).isEmpty)
         #expect(
-            machine.stateMachine.waveWaitDescription()?.reason
+            machine.run.waveWaitDescription()?.reason
                 == "DaemonSet kube-system/logs has only 0 of 1 pods healthy"
         )
         machine.pods[0].ready = true

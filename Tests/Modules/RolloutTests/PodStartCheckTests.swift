@@ -59,10 +59,10 @@ struct PodStartCheckTests {
         report.bootID = hasRebooted ? "new" : nil
         let effects = machine.record(.stepFinished(node: "a", step: 0, report: report))
         #expect(effects == (hasRebooted ? [.runProbePod(node: "a")] : []))
-        #expect(machine.stateMachine.waitBesideProbe(on: "a") == .kubelet)
+        #expect(PodStartCheck.waitBesideProbe(on: "a", in: machine.run) == .kubelet)
         (machine.nodes[0].ready, machine.nodes[0].bootID) = (true, "new")
         #expect(machine.observe() == (hasRebooted ? [] : [.runProbePod(node: "a")]))
-        #expect(machine.stateMachine.waitBesideProbe(on: "a") == nil)
+        #expect(PodStartCheck.waitBesideProbe(on: "a", in: machine.run) == nil)
     }
 
     @Test func `a node whose probe pod does not start fails with the cause, and stays cordoned`() {
@@ -73,9 +73,9 @@ struct PodStartCheckTests {
         #expect(machine.observe(after: .seconds(1)) == [.runProbePod(node: "a")])
         #expect(machine.observe(after: .seconds(600)) == [.record(.failed(.verifying, reason))])
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
-        #expect(!machine.stateMachine.wantsProbe(on: "a"))
+        #expect(!PodStartCheck.wantsProbe(on: "a", in: machine.run))
         #expect(machine.handle(.dropped(.runProbePod(node: "a"))) == [.halt("a: \(reason)")])
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `a node whose probe pod has lost a connection fails with it within a minute`() {
@@ -92,9 +92,9 @@ struct PodStartCheckTests {
         machine.observe()
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.loss, "no DNS")))
         machine.observe(after: .seconds(31))
-        let wait = machine.stateMachine.waveWaitDescription()
+        let wait = machine.run.waveWaitDescription()
         #expect(wait?.reason == "a has to pass the test of its connections first")
-        #expect(wait?.until != nil && wait?.until == machine.stateMachine.waitDescription(of: "a")?.until)
+        #expect(wait?.until != nil && wait?.until == machine.run.waitDescription(of: "a")?.until)
     }
 
     @Test func `the cause of a waiting probe pod is named only when it is late`() {
@@ -102,10 +102,10 @@ struct PodStartCheckTests {
         machine.observe()
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no network")))
         machine.observe(after: .seconds(29))
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason == "no pod has started there yet")
+        #expect(machine.run.waitDescription(of: "a")?.reason == "no pod has started there yet")
         machine.observe(after: .seconds(1))
         #expect(
-            machine.stateMachine.waitDescription(of: "a")?.reason.description
+            machine.run.waitDescription(of: "a")?.reason.description
                 == "no pod has started there yet: no network"
         )
     }
@@ -117,7 +117,7 @@ struct PodStartCheckTests {
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no bridge plugin")))
         machine.handle(.noEarlyStart)
         #expect(machine.observe(after: .seconds(31)).earlyStartCandidates.isEmpty)
-        #expect(machine.stateMachine.waveWaitDescription()?.reason == "a has to start a pod first")
+        #expect(machine.run.waveWaitDescription()?.reason == "a has to start a pod first")
     }
 
     @Test func `an abort uncordons a maintained node only after its probe pod has started`() {
@@ -131,8 +131,8 @@ struct PodStartCheckTests {
         machine.record(.aborting(by: "kim"))
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no bridge plugin")))
         machine.observe(after: .seconds(31))
-        #expect(machine.stateMachine.waitDescription(of: "a")?.until == StateMachineHarness.start + .seconds(60))
-        #expect(machine.stateMachine.waveWaitDescription() == nil)
+        #expect(machine.run.waitDescription(of: "a")?.until == StateMachineHarness.start + .seconds(60))
+        #expect(machine.run.waveWaitDescription() == nil)
     }
 
     @Test(arguments: [true, false])
@@ -144,7 +144,7 @@ struct PodStartCheckTests {
         let undone = RunEvent.undone(node: "a", step: 0, report: PlaybookStepResult(name: "undo", outcome: .done))
         #expect(machine.record(undone) == [.runProbePod(node: "a")])
         #expect(machine.record(.leftCordoned(node: "a", reason: "no pod starts there")) == [.halt("a: no pod")])
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `a node with the taint unreachable stays cordoned`() {
@@ -180,7 +180,7 @@ struct PodStartCheckTests {
     @Test func `the next node gets its step only when the first pod has its network`() {
         var machine = withHangingPod()
         #expect(machine.observe().isEmpty)
-        #expect(machine.stateMachine.waitDescription(of: "b")?.reason == "shop/new has to start on a first")
+        #expect(machine.run.waitDescription(of: "b")?.reason == "shop/new has to start on a first")
         machine.pods[0].isPendingWithAddress = true
         let started = RunEvent.podStarted(node: "a", pod: .shop("new"))
         #expect(machine.observe() == [.record(started)])
@@ -205,7 +205,7 @@ struct PodStartCheckTests {
         machine.nodes[0].taints = []
         machine.pods = [machine.pods[0], Self.hanging]
         #expect(machine.observe(after: .seconds(1)).isEmpty)
-        #expect(machine.stateMachine.waitDescription(of: "b")?.reason == "shop/new has to start on a first")
+        #expect(machine.run.waitDescription(of: "b")?.reason == "shop/new has to start on a first")
     }
 
     @Test func `the next node does not wait for a replacement that cannot run on the returned node`() {
@@ -250,7 +250,7 @@ struct PodStartCheckTests {
         machine.pods[0] = .named("newer", on: "b")
         #expect(machine.observe() == [.record(.gone("new"))])
         #expect(machine.record(.gone("new")) == [.halt("a: \(reason)")])
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
         machine.replay([.halted(reason: reason), .resumed])
         #expect(machine.observe() == [.runProbePod(node: "a")])
     }
@@ -296,8 +296,8 @@ struct PodStartCheckTests {
         #expect(machine.observe(after: .seconds(60)) == [.record(.failed(.returned, reason))])
         #expect(machine.record(.failed(.returned, reason)) == [.uncordon(node: "b")])
         machine.replay([.uncordoned(node: "b"), .halted(reason: "\(reason)"), .resumed])
-        #expect(machine.stateMachine.spec.waves.map(\.nodes) == [["a"], ["b"]])
-        #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
+        #expect(machine.run.spec.waves.map(\.nodes) == [["a"], ["b"]])
+        #expect(machine.run.nodes["a"]?.phase == .recovered)
     }
 
     @Test func `a NotReady node that a person has cordoned does not stop the run`() {

@@ -11,7 +11,7 @@ struct PoweredOffNodeTests {
         machine.record(.declaredPoweredOff(node: "a", evidence: "by the word of ops"))
         machine = machine.begun()
         #expect(machine.record(.cordoned(node: "a")) == [.evacuate(node: "a")])
-        #expect(machine.stateMachine.isEvacuating("a"))
+        #expect(DeadNodes.isEvacuating("a", in: machine.run))
         return machine
     }
 
@@ -28,7 +28,7 @@ struct PoweredOffNodeTests {
         var machine = evacuating()
         (machine.nodes[0].ready, machine.pods[0].ready) = (true, true)
         #expect(machine.observe() == [.eviction(of: "p")])
-        #expect(!machine.stateMachine.isEvacuating("a"))
+        #expect(!DeadNodes.isEvacuating("a", in: machine.run))
         machine.record(.evicted("p"))
         machine.nodes[0].ready = false
         #expect(machine.observe().isEmpty, "it may only have lost its network, while its pods still write")
@@ -37,7 +37,7 @@ struct PoweredOffNodeTests {
     @Test func `a stop cancels the evacuation, and a resumed run still knows that the node is off`() {
         var machine = evacuating()
         #expect(machine.record(.interrupted).isEmpty)
-        #expect(!machine.stateMachine.isEvacuating("a"))
+        #expect(!DeadNodes.isEvacuating("a", in: machine.run))
         #expect(machine.handle(.dropped(.evacuate(node: "a"))) == [.uncordon(node: "a")])
         machine.record(.uncordoned(node: "a"), .halted(reason: "interrupted"), .resumed)
         machine.admit(1)

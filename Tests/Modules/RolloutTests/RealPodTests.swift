@@ -85,9 +85,9 @@ struct RealPodTests {
         var machine = with(.named("new", on: "a"), watch: .seconds(40))
         machine.observe()
         machine.handle(.podsChecked([PodReachability(of: machine.pods[0], .reached)]))
-        let start = machine.stateMachine.waitDescription(of: "b")?.since
+        let start = machine.run.waitDescription(of: "b")?.since
         machine.observe(after: .seconds(20))
-        let wait = machine.stateMachine.waitDescription(of: "b")
+        let wait = machine.run.waitDescription(of: "b")
         #expect(wait?.reason.description == "a is watched for 40 s after its last step")
         #expect(wait?.since == start)
     }
@@ -171,7 +171,7 @@ struct RealPodTests {
         }
         machine.observe()
         machine.observe(after: .seconds(120))
-        #expect(machine.stateMachine.failingPod(on: "a") == nil)
+        #expect(FailingPods.failingPod(on: "a", in: machine.run) == nil)
     }
 
     @Test func `the excuse of a crash elsewhere is logged, and ends with that crash`() {
@@ -182,9 +182,9 @@ struct RealPodTests {
         machine.pods[1] = .named("q", on: "c")
         machine.observe(after: .seconds(2))
         machine.observe(after: .seconds(61))
-        #expect(machine.stateMachine.failingPod(on: "a") == nil)
+        #expect(FailingPods.failingPod(on: "a", in: machine.run) == nil)
         machine.observe(after: .seconds(1))
-        #expect(machine.stateMachine.failingPod(on: "a")?.pod.id == .shop("new"))
+        #expect(FailingPods.failingPod(on: "a", in: machine.run)?.pod.id == .shop("new"))
     }
 
     @Test(arguments: [true, false])
@@ -192,7 +192,7 @@ struct RealPodTests {
         var machine = with(.named("new", on: "a"))
         machine.observe()
         for count in 1...3 {
-            #expect(machine.stateMachine.failingPod(on: "a") == nil)
+            #expect(FailingPods.failingPod(on: "a", in: machine.run) == nil)
             if isElsewhere { machine.handle(.clusterChanged(.pod(.named("q", on: "c") { $0.restarts = count }))) }
             let effects = machine.handle(
                 .clusterChanged(.pod(.named("new", on: "a") { $0.restarts = count })),
@@ -202,7 +202,7 @@ struct RealPodTests {
             #expect(effects.contains(.record(restart)))
             machine.record(restart)
         }
-        #expect((machine.stateMachine.failingPod(on: "a") == nil) == isElsewhere)
+        #expect((FailingPods.failingPod(on: "a", in: machine.run) == nil) == isElsewhere)
     }
 
     @Test func `the healthy pods leave a failed node when the failed workload runs elsewhere`() {

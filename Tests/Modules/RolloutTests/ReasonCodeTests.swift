@@ -8,7 +8,7 @@ struct ReasonCodeTests {
     private func isTriedAgain(after skip: RunEvent) -> Bool {
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([skip, .halted(reason: "interrupted"), .resumed])
-        return machine.stateMachine.nodes["a"]?.phase == .pending
+        return machine.run.nodes["a"]?.phase == .pending
     }
 
     @Test(arguments: ["a drain is running already", "is at v1.34.3 already", "is no longer in the cluster"])
@@ -35,7 +35,7 @@ struct ReasonCodeTests {
         let json = #"{"skipped":{"node":"a","reason":"\#(reason)"}}"#
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([try JSONDecoder().decode(StoredRunEvent.self, from: Data(json.utf8)).event])
-        #expect(machine.stateMachine.nodes["a"]?.skipCode == code)
+        #expect(machine.run.nodes["a"]?.skipCode == code)
     }
 
     @Test(arguments: [
@@ -51,20 +51,20 @@ struct ReasonCodeTests {
         let json = try JSONEncoder().encode(["halted": ["reason": reason, "code": code?.rawValue]])
         var machine = StateMachineHarness([["a"], ["b"]])
         machine.replay([try JSONDecoder().decode(StoredRunEvent.self, from: json).event])
-        #expect((machine.stateMachine.recorded.haltCode == .lastWave) == isPlanned)
+        #expect((machine.run.recorded.haltCode == .lastWave) == isPlanned)
     }
 
     @Test func `a failure whose text is that of an interruption is no request to stop`() {
         var failed = StateMachineHarness([["a"], ["b"]])
         failed.replay([.drifted(reason: "interrupted"), .interrupted])
-        #expect(!failed.stateMachine.recorded.stopsOnRequest)
+        #expect(!failed.run.recorded.stopsOnRequest)
         var paused = StateMachineHarness([["a"], ["b"]])
         paused.replay([.interrupted, .drifted(reason: "a is gone")])
-        #expect(paused.stateMachine.recorded.stopsOnRequest)
+        #expect(paused.run.recorded.stopsOnRequest)
         paused.replay([.halted(reason: "interrupted", code: .interrupted)])
-        #expect(paused.stateMachine.recorded.haltCode == .interrupted)
+        #expect(paused.run.recorded.haltCode == .interrupted)
         paused.replay([.resumed])
-        #expect(!paused.stateMachine.recorded.stopsOnRequest)
+        #expect(!paused.run.recorded.stopsOnRequest)
     }
 
     @Test func `the journal stores the codes by these names`() throws {

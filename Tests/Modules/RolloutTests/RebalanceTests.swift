@@ -15,14 +15,14 @@ struct RebalanceTests {
             .maintained("c")
         )
         #expect(machine.record(.waveFinished(wave: 1)) == [.rebalance(mayMove: true)])
-        let choice = try #require(machine.stateMachine.nextRelocation(mayMove: true))
+        let choice = try #require(Rebalancing.nextRelocation(mayMove: true, in: machine.run))
         #expect(machine.record(choice) == [.eviction(of: "1")])
         return machine
     }
 
     /// The summary of the rebalancing. Nil if another pod is still to move.
     private func sum(_ machine: StateMachineHarness) -> RebalanceSummary? {
-        if case .rebalanced(let sum)? = machine.stateMachine.nextRelocation(mayMove: true) { sum } else { nil }
+        if case .rebalanced(let sum)? = Rebalancing.nextRelocation(mayMove: true, in: machine.run) { sum } else { nil }
     }
 
     @Test func `one pod is evicted, and the next is chosen after its replacement is Ready`() throws {

@@ -21,10 +21,10 @@ struct ReplanTests {
 
     private func replan(_ machine: inout StateMachineHarness, _ waves: [([String], String)]) {
         let planned = waves.map { PlannedWave(rounds: 1, nodes: $0, version: $1) }
-        machine.replay([machine.stateMachine.recorded.replanEvent(reason: "less room", waves: planned)])
+        machine.replay([machine.run.recorded.replanEvent(reason: "less room", waves: planned)])
     }
 
-    private func waves(of machine: StateMachineHarness) -> [[String]] { machine.stateMachine.spec.waves.map(\.nodes) }
+    private func waves(of machine: StateMachineHarness) -> [[String]] { machine.run.spec.waves.map(\.nodes) }
 
     @Test(arguments: returns)
     func `a maintained node does not move with its postponed wave`(events: [RunEvent]) {
@@ -34,17 +34,17 @@ struct ReplanTests {
         let effects = machine.handle(.validationFailed(wave: 1, reason: "web is spent"))
         for case .record(let event) in effects { machine.replay([event]) }
         #expect(waves(of: machine) == [["a", "c"], ["b"]])
-        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["c"])
+        #expect(machine.run.recorded.waveToValidate?.nodes == ["c"])
     }
 
     @Test(arguments: returns + [.afterFirstStep])
     func `a started node stays in the current wave, and still gets the next version`(events: [RunEvent]) {
         let versions = [Self.minor, Self.minor, Self.nextMinor]
         var machine = resumed([["a", "b"], ["c"], ["a", "b", "c"]], versions: versions, after: events)
-        let phase = machine.stateMachine.nodes["a"]?.phase
+        let phase = machine.run.nodes["a"]?.phase
         replan(&machine, Array(zip([["c"], ["a", "b"], ["a", "b", "c"]], versions)))
         #expect(waves(of: machine) == [["a", "c"], ["b"], ["a", "b", "c"]])
-        #expect(machine.stateMachine.nodes["a"]?.phase == phase)
+        #expect(machine.run.nodes["a"]?.phase == phase)
     }
 
     @Test(arguments: returns)
@@ -55,7 +55,7 @@ struct ReplanTests {
         #expect(machine.observe() == [.validateWave(wave: 1)])
         #expect(machine.admit(1).contains(.record(.waveFinished(wave: 1))))
         machine.record(.waveFinished(wave: 1))
-        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["a"])
+        #expect(machine.run.recorded.waveToValidate?.nodes == ["a"])
     }
 
     @Test func `a maintained node is not chosen as a missing canary`() {
@@ -64,14 +64,14 @@ struct ReplanTests {
         machine.replay([.waveAdmitted(wave: 2, healthy: [])] + .maintained() + [.recovered(node: "a")])
         machine.replay([.interrupted, .uncordoned(node: "b"), .resumed])
         for case .record(let event) in machine.observe() { machine.replay([event]) }
-        #expect(machine.stateMachine.currentWave?.isCanary == true)
-        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["b"])
+        #expect(machine.run.currentWave?.isCanary == true)
+        #expect(machine.run.recorded.waveToValidate?.nodes == ["b"])
     }
 
     @Test func `a drain whose evictions were not recorded is still expected to have replacements under way`() {
         let machine = resumed([["a", "b"]], after: [.cordoned(node: "a"), .uncordoned(node: "a")])
-        #expect(machine.stateMachine.recorded.mayAwaitReplacements(at: machine.now + .seconds(899)))
-        #expect(!machine.stateMachine.recorded.mayAwaitReplacements(at: machine.now + .seconds(900)))
+        #expect(machine.run.recorded.mayAwaitReplacements(at: machine.now + .seconds(899)))
+        #expect(!machine.run.recorded.mayAwaitReplacements(at: machine.now + .seconds(900)))
     }
 
     /// Earlier releases moved a maintained node with its wave, and maintained it again.
@@ -82,6 +82,6 @@ struct ReplanTests {
         ])
         machine.replay([.admitted(2)] + .maintained("c") + [.waveFinished(wave: 1)])
         machine.replay([.waveAdmitted(wave: 2, healthy: [])] + .emptied("a"))
-        #expect(machine.stateMachine.nodes["a"]?.phase == .inMaintenance)
+        #expect(machine.run.nodes["a"]?.phase == .inMaintenance)
     }
 }

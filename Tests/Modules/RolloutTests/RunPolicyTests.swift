@@ -76,7 +76,7 @@ struct RunPolicyTests {
             ($0.waves[0].version, $0.waves[1].version) = (Version("1.29"), Version("v1.30.2"))
         }.begun(.maintained())
         #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
-        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["a"])
+        #expect(machine.run.recorded.waveToValidate?.nodes == ["a"])
         #expect(machine.admit(2) == [.cordon(node: "a")])
         #expect(machine.record(.emptied()) == [.step(0)])
     }
@@ -114,7 +114,7 @@ struct RunPolicyTests {
         #expect(machine.record(.drained(node: "a")) == [.record(.verified(node: "a"))])
         #expect(machine.record(.verified(node: "a")) == [.record(.retired(node: "a"))])
         #expect(machine.record(.retired(node: "a")) == [.record(.waveFinished(wave: 1))])
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
     }
 
     // MARK: Jobs
@@ -126,7 +126,10 @@ struct RunPolicyTests {
         var machine = StateMachineHarness(pods: [job] + .web(on: home, "b")) { $0.jobs = .wait(upTo: .seconds(300)) }
             .begun()
         #expect(machine.record(.cordoned(node: "a")) == (home == "a" ? [.eviction(of: "p")] : []))
-        #expect(machine.stateMachine.jobWaitMessage(on: "a") == "a: waits until shop/job has ended, for 5 min at most")
+        #expect(
+            EvictionLimits.jobWaitMessage(on: "a", in: machine.run)
+                == "a: waits until shop/job has ended, for 5 min at most"
+        )
         #expect(machine.observe(after: .seconds(299)).isEmpty)
         #expect(machine.observe(after: .seconds(1)) == [.eviction(of: "job")])
     }

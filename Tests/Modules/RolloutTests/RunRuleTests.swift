@@ -17,7 +17,7 @@ struct RunRuleTests {
     func `a resumed node must pass its checks, whatever phase its failure names`(phase: NodePhase) {
         var machine = StateMachineHarness().begun(.afterFirstStep) { $0.nodes[0].ready = false }
         #expect(machine.record(.failed(phase, "401"), .halted(reason: "401"), .resumed) == [])
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason == "not Ready yet")
+        #expect(machine.run.waitDescription(of: "a")?.reason == "not Ready yet")
     }
 
     @Test func `a node that is drained again after its last step must pass its checks`() {
@@ -25,7 +25,7 @@ struct RunRuleTests {
         machine.record(.failed(.verifying, "not Ready"), .halted(reason: "not Ready"), .uncordoned(node: "a"), .resumed)
         machine.admit(1)
         #expect(machine.record(.emptied()) == [])
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason == "not Ready yet")
+        #expect(machine.run.waitDescription(of: "a")?.reason == "not Ready yet")
     }
 
     @Test func `a resumed wave asks its gates when its node in maintenance is back`() {
@@ -89,7 +89,7 @@ struct RunRuleTests {
         machine.budgets = [DisruptionBudget(id: id, selector: web, rule: .maxUnavailable(.count(2)))]
         machine = machine.begun([.cordoned(node: "a"), .cordoned(node: "b"), .evicted("p")])
         #expect(
-            machine.stateMachine.waitDescription(of: "b")?.reason == "shop/q: podsAtOnce lets no further pod leave now"
+            machine.run.waitDescription(of: "b")?.reason == "shop/q: podsAtOnce lets no further pod leave now"
         )
     }
 }

@@ -13,7 +13,7 @@ struct RunStateMachineTests {
             .resumed,
         ]
         for event in events { replay.apply(event, at: StateMachineHarness.start) }
-        #expect(replay.recorded.waveToValidate?.nodes == ["b"])
+        #expect(replay.run.recorded.waveToValidate?.nodes == ["b"])
     }
 
     @Test func `nothing happens before the cluster is observed, and a wave starts with its proof`() {
@@ -67,14 +67,14 @@ struct RunStateMachineTests {
         let report = PlaybookStepResult(name: "patch", outcome: .failed, failure: "exit status 3")
         machine.record(.stepFinished(node: "a", step: 0, report: report))
         #expect(machine.record(.failed(.inMaintenance, "exit status 3")) == [.halt("a: exit status 3")])
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `an interrupted run uncordons the nodes whose maintenance has not begun`() {
         var machine = StateMachineHarness(pods: .web(on: "a", "b")).begun([.cordoned(node: "a"), .evicted("p")])
         #expect(machine.record(.interrupted) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.haltOnRequest])
-        #expect(machine.stateMachine.recorded.cordonedNodes.isEmpty)
+        #expect(machine.run.recorded.cordonedNodes.isEmpty)
     }
 
     @Test func `a run ends when its last wave has recovered`() {
@@ -111,7 +111,7 @@ struct RunStateMachineTests {
         var machine = replayed([["a", "b"]], halfBegun + [.patched(), .verified(node: "a"), .uncordoned(node: "a")])
         machine.replay([.halted(reason: "interrupted"), .resumed])
         #expect(machine.observe() == [.validateWave(wave: 1)])
-        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["b"])
+        #expect(machine.run.recorded.waveToValidate?.nodes == ["b"])
         #expect(machine.admit(1) == [.cordon(node: "b")])
     }
 
@@ -122,7 +122,7 @@ struct RunStateMachineTests {
 
     @Test func `a replan keeps the node that was already started`() {
         var machine = replayed([["a", "b"], ["c"]], halfBegun + [.resumed, newPlan])
-        #expect(machine.stateMachine.spec.waves.map(\.nodes) == [["a", "c"], ["b"]])
+        #expect(machine.run.spec.waves.map(\.nodes) == [["a", "c"], ["b"]])
         #expect(machine.observe().contains(.step(0)))
     }
 
@@ -130,15 +130,15 @@ struct RunStateMachineTests {
     @Test func `a replan does not repeat a finished node`() {
         var machine = replayed([["a", "b"], ["c"]], .maintained())
         machine.replay([.recovered(node: "a"), .interrupted, .resumed, newPlan])
-        #expect(machine.stateMachine.recorded.waveToValidate?.nodes == ["c"])
-        #expect(machine.stateMachine.nodes["a"]?.phase == .recovered)
+        #expect(machine.run.recorded.waveToValidate?.nodes == ["c"])
+        #expect(machine.run.nodes["a"]?.phase == .recovered)
     }
 
     @Test func `a node that is uncordoned after the run keeps its state`() {
         var machine = replayed([["a", "b"]], .emptied("a") + .emptied("b"))
         machine.replay([.retired(node: "a"), .nodeFailed(node: "b", phase: .inMaintenance, reason: "exit status 3")])
         machine.replay([.finished, .uncordoned(node: "a"), .uncordoned(node: "b")])
-        #expect(machine.stateMachine.nodes.mapValues(\.phase) == ["a": .returned, "b": .failed])
-        #expect(machine.stateMachine.recorded.cordonedNodes.isEmpty)
+        #expect(machine.run.nodes.mapValues(\.phase) == ["a": .returned, "b": .failed])
+        #expect(machine.run.recorded.cordonedNodes.isEmpty)
     }
 }

@@ -16,7 +16,7 @@ struct RunStopTests {
         var machine = maintained(.interrupted)
         #expect(machine.record(.verified(node: "a")) == [gateCheck])
         #expect(machine.record(closed) == [.haltOnRequest])
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `a hurried stop halts without checking the node's gate`() {
@@ -30,7 +30,7 @@ struct RunStopTests {
         var open = machine
         #expect(open.record(.gatePassed(gate: "driver", point: .node("a"))) == [.uncordon(node: "a")])
         #expect(machine.record(closed) == [.record(.aborted)])
-        #expect(machine.stateMachine.nodes["a"]?.remark?.description.contains("no driver") == true)
+        #expect(machine.run.nodes["a"]?.remark?.description.contains("no driver") == true)
     }
 
     @Test func `a node whose uncordon failed before its maintenance is maintained after a resume`() {

@@ -95,7 +95,7 @@ struct RunTaskTests {
         let effects = run.record(.skipped(node: "a", because: .unreachable("no route")), .waveFinished(wave: 1))
         #expect(effects == [.halt("\u{201C}network\u{201D} cannot start, because a is not done")])
         #expect(run.record(.halted(reason: "a is not done"), .resumed) == [.validateWave(wave: 2)])
-        #expect(run.stateMachine.spec.waves.map(\.nodes) == [["a"], ["a"], ["b"]])
+        #expect(run.run.spec.waves.map(\.nodes) == [["a"], ["a"], ["b"]])
         #expect(run.play(wave: 2, on: "a") == [.runTask(task: Self.middle)])
     }
 
@@ -108,7 +108,7 @@ struct RunTaskTests {
         let effects = run.record(.failed(.inMaintenance, "exit status 1"), .waveFinished(wave: 1))
         #expect(effects == [.halt("\u{201C}network\u{201D} cannot start, because a is not done")])
         run.record(.halted(reason: "a is not done"), .resumed)
-        #expect(run.stateMachine.spec.waves.map(\.version?.minor) == [33, 33, 34])
+        #expect(run.run.spec.waves.map(\.version?.minor) == [33, 33, 34])
     }
 
     @Test(arguments: [false, true]) func `no node starts early across a task`(hasTask: Bool) {

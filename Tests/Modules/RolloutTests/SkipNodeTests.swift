@@ -31,7 +31,7 @@ struct SkipNodeTests {
         #expect(run.observe() == [.record(leftCordoned(after: 1))])
         run.record(leftCordoned(after: 1), .waveFinished(wave: 1))
         #expect(run.play(wave: 2, on: "b") == .end)
-        #expect(run.stateMachine.recorded.cordonedNodes == ["a"] && run.stateMachine.nodes["a"]?.phase == .skipped)
+        #expect(run.run.recorded.cordonedNodes == ["a"] && run.run.nodes["a"]?.phase == .skipped)
     }
 
     @Test func `a skip lasts over a pause, and does not delay the halt`() {
@@ -39,8 +39,8 @@ struct SkipNodeTests {
         run.replay([request, leftCordoned(after: 1), .resumed])
         #expect(run.record(.interrupted) == [.haltOnRequest])
         run.replay([.halted(reason: "interrupted"), .resumed])
-        #expect(run.stateMachine.nodes["a"]?.isSkippedAndCordoned == true)
-        #expect(run.stateMachine.spec.waves.count == 2)
+        #expect(run.run.nodes["a"]?.isSkippedAndCordoned == true)
+        #expect(run.run.spec.waves.count == 2)
     }
 
     @Test func `an abort leaves a skipped node as it is`() {
@@ -59,7 +59,7 @@ struct SkipNodeTests {
         #expect(run.observe() == [.record(gone)])
         #expect(run.record(gone) == [.record(skipped)])
         run.record(skipped)
-        #expect(run.stateMachine.nodes["a"]?.phase == .skipped && run.stateMachine.recorded.cordonedNodes.isEmpty)
+        #expect(run.run.nodes["a"]?.phase == .skipped && run.run.recorded.cordonedNodes.isEmpty)
     }
 
     @Test func `a skipped node that a user uncordons stays skipped`() {
@@ -68,12 +68,12 @@ struct SkipNodeTests {
         run.showsCordons = false
         #expect(run.observe() == [.record(.uncordoned(node: "a"))])
         run.record(.uncordoned(node: "a"))
-        #expect(run.stateMachine.nodes["a"]?.phase == .skipped && run.stateMachine.recorded.cordonedNodes.isEmpty)
+        #expect(run.run.nodes["a"]?.phase == .skipped && run.run.recorded.cordonedNodes.isEmpty)
     }
 
     @Test func `a node that is skipped after one version does not get the next`() {
         var run = StateMachineHarness([["a"], ["b"], ["a"]]).begun(.maintained() + [.waveFinished(wave: 1)])
-        #expect(run.stateMachine.recorded.maySkip("a"))
+        #expect(run.run.recorded.maySkip("a"))
         run.record(request)
         #expect(run.play(wave: 2, on: "b") == [.record(inService)])
     }
@@ -91,8 +91,8 @@ struct SkipNodeTests {
         session.requiredNodes = ["a"]
         var run = StateMachineHarness([["a"], ["b"]])
         run.replay([.sessionStarted(by: session)])
-        #expect(run.stateMachine.recorded.skipRequest(for: "a", by: "ops") == .skipRequested(node: "a", by: "ops"))
+        #expect(run.run.recorded.skipRequest(for: "a", by: "ops") == .skipRequested(node: "a", by: "ops"))
         let other = RunEvent.skipRequested(node: "b", by: "ops", isPermanent: true)
-        #expect(run.stateMachine.recorded.skipRequest(for: "b", by: "ops") == other)
+        #expect(run.run.recorded.skipRequest(for: "b", by: "ops") == other)
     }
 }

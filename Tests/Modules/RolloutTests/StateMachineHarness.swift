@@ -22,6 +22,8 @@ struct StateMachineHarness {
     var showsCordons = true
     private(set) var now = Self.start
 
+    var run: RunView { stateMachine.run }
+
     init(
         _ waves: [[String]] = [["a"]],
         steps: [String] = ["patch"],
@@ -74,7 +76,7 @@ struct StateMachineHarness {
 
     /// The node, cordoned if the run has cordoned it.
     private func cordoned(_ node: Node) -> Node {
-        guard showsCordons, stateMachine.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
+        guard showsCordons, run.nodes[node.name]?.isCordoned == true, !node.unschedulable else { return node }
         var node = node
         (node.unschedulable, node.cordonOwner) = (true, "run-1")
         return node

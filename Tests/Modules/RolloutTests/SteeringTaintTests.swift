@@ -37,13 +37,13 @@ struct SteeringTaintTests {
         machine.replay(isConfirmed ? [written, marked("b", "c"), .resumed] : [written, .resumed])
         #expect(machine.observe() == [marking])
         machine.record(marked("b", "c"), .interrupted)
-        #expect(machine.stateMachine.recorded.taintedNodes == ["b", "c"])
+        #expect(machine.run.recorded.taintedNodes == ["b", "c"])
     }
 
     @Test func `without steering, no node is tainted`() {
         var machine = StateMachineHarness(waves)
         #expect(machine.observe() == [.validateWave(wave: 1)])
-        #expect(machine.stateMachine.recorded.taintedNodes.isEmpty)
+        #expect(machine.run.recorded.taintedNodes.isEmpty)
     }
 
     @Test func `nodes of a later hop are not tainted`() {

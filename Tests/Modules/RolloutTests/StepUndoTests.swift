@@ -34,13 +34,13 @@ struct StepUndoTests {
         #expect(
             machine.record(undone(0, .failed), .leftCordoned(node: "a", reason: "no")) == [.halt("a: exit status 3")]
         )
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
     }
 
     @Test func `a failed node is uncordoned only by the undo policy or by an abort`() {
         var machine = failing(isUndone: true, undoesFailures: false)
         #expect(machine.record(failure) == [.halt("a: exit status 3")])
-        #expect(machine.stateMachine.recorded.cordonedNodes == ["a"])
+        #expect(machine.run.recorded.cordonedNodes == ["a"])
         #expect(machine.record(.aborting(by: "kim")) == [.uncordon(node: "a")])
     }
 
@@ -68,7 +68,7 @@ struct StepUndoTests {
     @Test func `a node that failed verification repeats the steps that were undone since`() {
         var machine = resumed(after: .undoing(node: "a", step: 1), failing: .verifying)
         #expect(machine.observe() == [.step(1)])
-        #expect(resumed(failing: .verifying).stateMachine.nodes["a"]?.phase == .verifying, "no step was taken back")
+        #expect(resumed(failing: .verifying).run.nodes["a"]?.phase == .verifying, "no step was taken back")
     }
 
     @Test func `an abort repeats an undo during which the previous process died`() {

@@ -26,7 +26,7 @@ struct StuckPodTests {
         }.begun()
         #expect(!machine.record(.cordoned(node: "a")).contains(.eviction(of: "p")))
         #expect(
-            machine.stateMachine.waitDescription(of: "a")?.reason.description.contains("ImagePullBackOff: not found")
+            machine.run.waitDescription(of: "a")?.reason.description.contains("ImagePullBackOff: not found")
                 == true
         )
         machine.pods[1].startProblem = nil
@@ -91,7 +91,7 @@ struct StuckPodTests {
     func `the wait and the halt name a stuck pod with its reason and the way out`(pod: Pod, explanation: String) {
         var machine = afterMove(to: pod)
         let text = "Deployment shop/web has only 0 of 1 pods healthy: \(explanation)"
-        #expect(machine.stateMachine.waitDescription(of: "a")?.reason.description == text)
+        #expect(machine.run.waitDescription(of: "a")?.reason.description == text)
         #expect(machine.observe(after: .seconds(901)).contains(.halt("after wave 1 \(text)")))
     }
 }

@@ -43,8 +43,8 @@ struct UnattendedRunTests {
         #expect(machine.record(.patched()) == waits(reason))
         machine.record(.halted(reason: "\(reason)", code: .awaitsWindow))
         #expect(
-            machine.stateMachine.recorded.haltCode == .awaitsWindow
-                && machine.stateMachine.recorded.cordonedNodes == ["a"]
+            machine.run.recorded.haltCode == .awaitsWindow
+                && machine.run.recorded.cordonedNodes == ["a"]
         )
     }
 

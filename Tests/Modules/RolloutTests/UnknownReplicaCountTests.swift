@@ -21,7 +21,7 @@ struct UnknownReplicaCountTests {
 
     /// True if the planner finds that the node can be drained now.
     private func mayLeave(_ node: String, _ machine: StateMachineHarness) throws -> Bool {
-        let cluster = try #require(machine.stateMachine.cluster).snapshot
+        let cluster = try #require(machine.run.cluster).snapshot
         let campaign = PlanRequest(purpose: .maintenance, nodeNames: [node])
         let planner = Planner(
             cluster: cluster,
@@ -92,7 +92,7 @@ struct UnknownReplicaCountTests {
         machine.handle(.tick, after: .seconds(60))
         machine.record(.evictionAdmitted(node: "b", pod: .shop("q"), uid: "q-next"))
         machine.handle(.clusterChanged(.podGone(.shop("q"), uid: "q-next")), after: .seconds(1))
-        #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 2)
+        #expect(machine.run.cluster?.expectedPods(of: kafka) == 2)
     }
 
     @Test func `a pod that comes back in time keeps the expected count`() {
@@ -103,7 +103,7 @@ struct UnknownReplicaCountTests {
         machine.record(.evicted("p"))
         machine.handle(.clusterChanged(.podGone(.shop("p"), uid: "p")), after: .seconds(1))
         machine.handle(.tick, after: .seconds(114))
-        #expect(machine.stateMachine.cluster?.expectedPods(of: kafka) == 3)
+        #expect(machine.run.cluster?.expectedPods(of: kafka) == 3)
     }
 
     /// A run that is resumed after the pause `rest`. One pod is still missing and is never recreated.

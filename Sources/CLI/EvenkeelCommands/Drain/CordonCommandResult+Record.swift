@@ -54,7 +54,7 @@ extension CordonCommandResult {
         let ofRun = await tryOrLog { () async throws -> [String] in
             let journal = try SQLiteJournal.openForReading(path: file)
             guard let record = try await journal.runs().first(where: { $0.id == run }) else { return [] }
-            return try await RunHistory.read(record, from: journal, isLast: false).stateMachine.recorded.cordonedNodes
+            return try await RunHistory.read(record, from: journal, isLast: false).recorded.cordonedNodes
         }
         return Set(await ManualDrainHistory.cordonedNodes(beside: file).map(\.node) + (ofRun ?? []))
     }
@@ -75,7 +75,7 @@ extension CordonCommandResult {
             guard let record = try await journal.runs().first(where: { $0.id == run }) else { return }
             let history = try await RunHistory.read(record, from: journal, isLast: false)
             guard [.aborted, .finished].contains(history.state) else { return }
-            for node in back where history.stateMachine.nodes[node]?.isCordoned == true {
+            for node in back where history.recorded.nodes[node]?.isCordoned == true {
                 try await journal.record(.uncordoned(node: node), run: run, at: MonotonicWallClock().now)
             }
         } catch {

@@ -38,7 +38,7 @@ struct HistoryShowCommand: AsyncParsableCommand {
             let logs = histories.sorted { $0.record.startedAt < $1.record.startedAt }.filter { history in
                 if isRun { return history.record.id == subject }
                 let isTask = history.plan.tasks.contains { $0.name == subject }
-                let isKnown = isTask || history.stateMachine.nodes[subject] != nil
+                let isKnown = isTask || history.recorded.nodes[subject] != nil
                 return (runID == nil || history.record.id == runID) && isKnown
             }.map { RunEventLog($0, of: isRun ? nil : subject) }
             if logs.isEmpty {

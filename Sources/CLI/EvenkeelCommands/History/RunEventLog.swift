@@ -52,7 +52,7 @@ struct RunEventLog: Encodable, Sendable {
         reason = history.reason?.description
         waivers = history.waivers.filter { node == nil || $0.contains(node ?? "") }
         nodeState = node.map { name in
-            if history.stateMachine.nodes[name] != nil { return history.nodeStatusText.text(of: name).description }
+            if history.recorded.nodes[name] != nil { return history.nodeStatusText.text(of: name).description }
             let tasks = RunStatusReport.taskEntries(history).map(\.summary).filter { $0.name == name }
             return tasks.map { "\($0.label): \($0.state.label)" }.joined(separator: ", ")
         }
@@ -84,6 +84,6 @@ extension RunEvent {
     fileprivate func concerns(_ node: String, in history: RunHistory) -> Bool {
         if let subject = self.node ?? task?.name { return subject == node }
         guard let wave else { return !isSteering }
-        return history.stateMachine.spec.waves.first { $0.number == wave }?.nodes.contains(node) == true
+        return history.recorded.spec.waves.first { $0.number == wave }?.nodes.contains(node) == true
     }
 }

@@ -100,7 +100,7 @@ struct LogsCommand: AsyncParsableCommand {
             if let running { lines += log.lines(for: running) }
             if !lines.isEmpty { Console.printResult(lines.joined(separator: "\n")) }
             isEmpty = isEmpty && lines.isEmpty
-            guard follow, process != nil, hasWorkLeft(in: history.stateMachine) else { break }
+            guard follow, process != nil, hasWorkLeft(in: history.recorded) else { break }
             try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + Self.pollInterval)
         }
         for file in log.otherFiles { Console.printNote("evenkeel: the whole output of a step is in \(file)") }
@@ -109,10 +109,10 @@ struct LogsCommand: AsyncParsableCommand {
         }
     }
 
-    private func hasWorkLeft(in stateMachine: RunStateMachine) -> Bool {
-        guard let progress = stateMachine.nodes[node] else {
-            return stateMachine.recorded.remainingTasks.contains { $0.name == node }
+    private func hasWorkLeft(in recorded: RecordedRun) -> Bool {
+        guard let progress = recorded.nodes[node] else {
+            return recorded.remainingTasks.contains { $0.name == node }
         }
-        return progress.phase != .skipped && stateMachine.recorded.maySkip(node)
+        return progress.phase != .skipped && recorded.maySkip(node)
     }
 }

@@ -21,7 +21,7 @@ extension RunLaunchMode {
             if case .execute(let source) = self, source.text != history.record.plan { continue }
             return APIServerWaiter(
                 run: history.record.id,
-                steps: history.stateMachine.unfinishedSteps,
+                steps: history.recorded.unfinishedSteps,
                 time: MonotonicWallClock()
             ) {
                 Console.printNote("evenkeel: \($0)")
@@ -38,7 +38,7 @@ extension RunLaunchMode {
     }
 }
 
-extension RunStateMachine {
+extension RecordedRun {
     /// The step that each node in maintenance has reached.
     fileprivate var unfinishedSteps: [String: String] {
         nodes.reduce(into: [:]) { steps, node in

@@ -25,16 +25,16 @@ struct SkipNodeRequestSender {
             throw CommandError("no run is recorded: there is nothing to skip")
         }
         let history = try await RunHistory.read(record, from: journal, isLast: true)
-        if history.stateMachine.nodes[node] == nil, history.plan.tasks.contains(where: { $0.name == node }) {
+        if history.recorded.nodes[node] == nil, history.plan.tasks.contains(where: { $0.name == node }) {
             return try await skipTask(named: node, in: history, journal: journal.file)
         }
         if history.state.isOver {
             throw CommandError("\(record.id) is \(history.state.rawValue): there is nothing to skip")
         }
-        guard history.stateMachine.nodes[node] != nil else {
+        guard history.recorded.nodes[node] != nil else {
             throw CommandError("\(node): is not in the plan of \(record.id): see `evenkeel status --verbose`")
         }
-        guard history.stateMachine.recorded.maySkip(node) else {
+        guard history.recorded.maySkip(node) else {
             throw CommandError("\(node): is done or skipped already: see `evenkeel status`")
         }
         if history.processID == nil { return try await skipInHaltedRun(node, history, journal: journal.file) }
@@ -45,11 +45,11 @@ struct SkipNodeRequestSender {
     private func message(forSkipped node: String, in history: RunHistory, _ commands: SuggestedCommands) -> String {
         let work = history.status?.nodes.first { $0.node == node }?.runningStep
         let ended = work.map { "\(node): \u{201C}\($0.name)\u{201D} is told to end\n" } ?? ""
-        if history.stateMachine.recorded.isRequired(node) {
+        if history.recorded.isRequired(node) {
             return ended + "the run cannot finish without \(node): `\(commands.resume)` tries it again"
         }
         let next = history.state == .running ? "the run continues" : "`\(commands.resume)` continues the run"
-        let progress = history.stateMachine.nodes[node]
+        let progress = history.recorded.nodes[node]
         let staysCordoned = progress?.isCordoned == true && (work != nil || progress?.needsUncordonBeforeSkip == false)
         return ended + "\(next) without \(node)" + (staysCordoned ? ", which stays cordoned" : "")
     }
@@ -57,22 +57,22 @@ struct SkipNodeRequestSender {
     /// Records the skip in the journal. Throws if the run was killed, because a script might still be running on the
     /// node. Only a resumed run can stop that script.
     private func skipInHaltedRun(_ node: String, _ history: RunHistory, journal: String) async throws -> String {
-        var stateMachine = history.stateMachine
+        var view = history.timeline.view
         // An older release has not recorded which nodes the upgrade needs.
-        let isUnknown = history.plan.request.targetVersion != nil && stateMachine.recorded.requiredNodes == nil
-        guard case .halted = stateMachine.conclusion, !isUnknown else { throw noActiveRun(journal: journal) }
+        let isUnknown = history.plan.request.targetVersion != nil && view.recorded.requiredNodes == nil
+        guard case .halted = view.conclusion, !isUnknown else { throw noActiveRun(journal: journal) }
         let commands = SuggestedCommands(location: location, journal: journal)
-        if stateMachine.recorded.isRequired(node) {
+        if view.recorded.isRequired(node) {
             throw CommandError(
                 "\(node): the run cannot finish without it: repair it and run `\(commands.resume)`, "
                     + "or end the run with `\(commands.abort)`"
             )
         }
-        var events = [stateMachine.recorded.skipRequest(for: node, by: CurrentUser.name)]
-        stateMachine.apply(events[0], at: MonotonicWallClock().now)
+        var events = [view.recorded.skipRequest(for: node, by: CurrentUser.name)]
+        view.apply(events[0], at: MonotonicWallClock().now)
         // An uncordon needs the cluster, so the resumed run completes such a skip.
-        if stateMachine.nodes[node]?.needsUncordonBeforeSkip == false,
-            let skipped = stateMachine.recorded.skipEvent(for: node)
+        if view.nodes[node]?.needsUncordonBeforeSkip == false,
+            let skipped = view.recorded.skipEvent(for: node)
         {
             events.append(skipped)
         }
@@ -94,20 +94,20 @@ struct SkipNodeRequestSender {
     /// Throws if the run was killed, because the task's script might still be running. Only a resumed run can stop that
     /// script.
     private func skipTask(named name: String, in history: RunHistory, journal: String) async throws -> String {
-        guard let task = history.stateMachine.recorded.remainingTasks.first(where: { $0.name == name }) else {
+        guard let task = history.recorded.remainingTasks.first(where: { $0.name == name }) else {
             throw CommandError("\(name): is done or skipped already: see `evenkeel status`")
         }
         if task.upgradesAPIServer {
             throw CommandError("\(name): an upgrade cannot skip a controller: repair it and resume, or abort the run")
         }
-        let hasStarted = history.stateMachine.recorded.progress(of: task).startedAt != nil
+        let hasStarted = history.recorded.progress(of: task).startedAt != nil
         let warning = hasStarted ? "; it has started, so check what it has changed" : ""
         if history.processID != nil {
             try await send(name, beside: journal)
             return "the run continues without \(task.title)\(warning)"
         }
         if history.state == .aborted { throw CommandError("\(history.record.id) is aborted: there is nothing to skip") }
-        guard case .halted = history.stateMachine.conclusion else { throw noActiveRun(journal: journal) }
+        guard case .halted = history.recorded.conclusion else { throw noActiveRun(journal: journal) }
         try await record([.skipRequested(node: name, by: CurrentUser.name)], in: history, journal: journal)
         let resume = SuggestedCommands(location: location, journal: journal).resume
         return "`\(resume)` continues the run without \(task.title)\(warning)"

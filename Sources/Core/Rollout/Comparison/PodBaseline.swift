@@ -38,22 +38,22 @@ package struct PodBaseline: Hashable, Sendable, Codable {
     }
 }
 
-extension RunStateMachine {
+extension PodBaseline {
     /// A pod whose last restart is older than this has stopped restarting.
     private static let restartingPeriod: Duration = .seconds(3600)
 
     /// Adds what the pods do now to the recorded baseline. Pods on maintained nodes can only add what works.
-    package func podBaseline(in cluster: WatchedClusterCache) -> PodBaseline {
-        var baseline = recorded.baseline?.pods ?? PodBaseline()
-        baseline.healthyOwners.formUnion(session.maintainedPods.healthyOwners)
+    package static func podBaseline(in cluster: WatchedClusterCache, _ run: RunView) -> PodBaseline {
+        var baseline = run.recorded.baseline?.pods ?? PodBaseline()
+        baseline.healthyOwners.formUnion(run.comparison.maintainedPods.healthyOwners)
         for pod in cluster.snapshot.pods where !pod.isBatch && !pod.terminating && !pod.isFinished {
-            guard let workload = pod.workload, pod.node.map(hasHadSteps) != true else { continue }
+            guard let workload = pod.workload, pod.node.map(run.hasHadSteps) != true else { continue }
             // After a resume, a pod that only starts might be the successor of one that this run has evicted.
-            let isBroken = recorded.baseline == nil || pod.node != nil && pod.hasKubeletError
+            let isBroken = run.recorded.baseline == nil || pod.node != nil && pod.hasKubeletError
             if pod.isEvictable, !pod.ready, isBroken {
                 baseline.brokenPods[workload, default: []].insert(PodBaseline.fingerprint(of: pod.uid))
             }
-            if pod.restarts >= PodRestarts.limit, !pod.ready || hasBecomeReady(pod, within: Self.restartingPeriod) {
+            if pod.restarts >= PodRestarts.limit, !pod.ready || run.hasBecomeReady(pod, within: Self.restartingPeriod) {
                 baseline.restartingWorkloads.insert(workload)
             }
         }

@@ -2,14 +2,14 @@ import ClusterModel
 
 /// The executor halts the run if the API stays away.
 struct WaitForWatch: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard run.cluster == nil else { return nil }
         return node.wave.mode == .stopSoon ? .idle : .wait(node.wait(for: "the cluster cannot be seen"))
     }
 }
 
 struct SkipDeletedNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard run.cluster?.node(node.name) == nil, !node.progress.isPoweredOff else { return nil }
         return run.hasEffectInFlight(node.name) ? .idle : .record(.skipped(node: node.name, because: .gone))
     }
@@ -17,21 +17,24 @@ struct SkipDeletedNode: NodeRule {
 
 /// The evicted pods might need the node's labels and taints in order to run on the node that replaces it.
 struct CopyNodeMetadata: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard let replacement = run.spec.replacementNode, !node.progress.isMetadataCopied else { return nil }
         let copy = RunEffect.copyNodeMetadata(node: node.name, replacementNode: replacement)
-        return .wait(run.drainWait(of: node, for: "\(replacement) has to get its labels first"), doing: [copy])
+        return .wait(
+            DrainWaits.drainWait(of: node, for: "\(replacement) has to get its labels first", in: run),
+            doing: [copy]
+        )
     }
 }
 
 struct CordonNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard let cluster = run.cluster else { return nil }
         let effects =
             node.progress.isCordoned
-            ? run.cordonAgain(node.name, node.progress, cluster)
+            ? run.session.cordons.cordonAgain(node.name, node.progress, cluster, in: run)
             : (run.spec.returnsNodes ? recordReadiness(of: node, cluster) : []) + [.cordon(node: node.name)]
-        return effects.map { .wait(run.drainWait(of: node, for: "its cordon"), doing: $0) }
+        return effects.map { .wait(DrainWaits.drainWait(of: node, for: "its cordon", in: run), doing: $0) }
     }
 
     private func recordReadiness(of node: NodeInWave, _ cluster: WatchedClusterCache) -> [RunEffect] {
@@ -44,22 +47,22 @@ struct CordonNode: NodeRule {
 /// All nodes of a wave are cordoned before the first eviction, so that no pod moves to a node that is about to drain. A
 /// half-maintained node does not wait, because the others might wait for its return.
 struct WaitForCordonsOfWave: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard let other = node.wave.uncordonedNode, node.progress.isUntouched else { return nil }
-        return .wait(run.drainWait(of: node, for: "\(other) has to be cordoned first"))
+        return .wait(DrainWaits.drainWait(of: node, for: "\(other) has to be cordoned first", in: run))
     }
 }
 
 struct EvacuateDeadNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard let cluster = run.cluster, run.isDead(node.name, node.progress, cluster) else { return nil }
-        let wait = run.drainWait(of: node, for: "its last pods", onTimeout: node.remainingPodsText)
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        guard let cluster = run.cluster, DeadNodes.isDead(node.name, node.progress, cluster) else { return nil }
+        let wait = DrainWaits.drainWait(of: node, for: "its last pods", onTimeout: node.remainingPodsText, in: run)
         return .wait(wait, doing: [.evacuate(node: node.name)])
     }
 }
 
 struct RecordGonePods: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         if node.progress.leaving.isEmpty { return nil }
         // A Job's finalizer can keep an evicted pod for minutes after its containers have ended. Treat such a pod as
         // gone, unless it has a PersistentVolumeClaim. See https://github.com/kubernetes/kubernetes/issues/139428
@@ -72,28 +75,39 @@ struct RecordGonePods: NodeRule {
 
 /// The pods can then move to the first node, and need not move again.
 struct KeepPodsForFirstNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard !node.isEmpty, run.session.nodesKeepingPods.contains(node.name) else { return nil }
-        var wait = run.waitForFirstNode ?? node.wait(for: "the first node has to take pods again")
-        wait.recheckAt = [run.firstDrainDeadline ?? run.cluster.flatMap(run.reopeningDeadline)].compactMap(\.self)
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        guard !node.isEmpty, run.session.firstNode.nodesKeepingPods.contains(node.name) else { return nil }
+        var wait =
+            run.session.firstNode.waitForFirstNode(in: run) ?? node.wait(for: "the first node has to take pods again")
+        wait.recheckAt = [
+            run.session.firstNode.firstDrainDeadline(in: run)
+                ?? run.cluster.flatMap { run.session.cordons.reopeningDeadline($0, in: run) }
+        ].compactMap(\.self)
         return .wait(wait)
     }
 }
 
 struct PauseEvictions: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         node.isEmpty ? nil : node.wave.evictionPause.map { .wait($0) }
     }
 }
 
 /// A server that is not evicted goes down with the node, so its users on other nodes must leave first.
 struct WaitForUsersOfStayingPods: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard let reason = run.sharedServiceWaitText(on: node.name, node.progress, &node.wave.serverPods) else {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        guard
+            let reason = SharedServiceOrder.sharedServiceWaitText(
+                on: node.name,
+                node.progress,
+                &node.wave.serverPods,
+                in: run
+            )
+        else {
             return nil
         }
-        var wait = run.drainWait(of: node, for: reason)
-        wait.recheckAt = run.sharedServiceDeadlines(node.progress)
+        var wait = DrainWaits.drainWait(of: node, for: reason, in: run)
+        wait.recheckAt = SharedServiceOrder.sharedServiceDeadlines(node.progress, in: run)
         return .wait(wait)
     }
 }
@@ -101,15 +115,15 @@ struct WaitForUsersOfStayingPods: NodeRule {
 /// Pods that tolerate the cordon go down with the node. Their disruption budgets and the policy for Jobs must allow
 /// that.
 struct WaitForBudgetsOfStayingPods: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         let pods = node.pods.filter(run.staysWithNode)
         guard let first = pods.first, let cluster = run.cluster else { return nil }
         // Reserve evictions for all pods of the node, or for none. A partial reservation would not help this node, and
         // would block other nodes.
-        var tracker = node.wave.budgetTracker ?? run.makeBudgetTracker(cluster)
+        var tracker = node.wave.budgetTracker ?? EvictionLimits.makeBudgetTracker(cluster, in: run)
         let mayAllGoDown = pods.allSatisfy { pod in
             switch tracker.reserveEviction(of: pod) {
-            case .mayBeEvicted, .mayBeDeleted: !run.isAwaitedJob(pod, node.progress)
+            case .mayBeEvicted, .mayBeDeleted: !EvictionLimits.isAwaitedJob(pod, node.progress, in: run)
             case .mayAskOperator, .mustWaitForOtherPod, .mustStay: false
             }
         }
@@ -117,34 +131,38 @@ struct WaitForBudgetsOfStayingPods: NodeRule {
             node.wave.budgetTracker = tracker
             return nil
         }
-        var wait = run.drainWait(
+        var wait = DrainWaits.drainWait(
             of: node,
-            for: "\(first.id) has come back, and is not yet free to be down with the node"
+            for: "\(first.id) has come back, and is not yet free to be down with the node",
+            in: run
         )
-        wait.recheckAt = [run.jobDeadline(for: node.progress)].compactMap(\.self)
+        wait.recheckAt = [EvictionLimits.jobDeadline(for: node.progress, in: run)].compactMap(\.self)
         return .wait(wait)
     }
 }
 
 /// Only a node that leaves for good waits for the successors of its pods. Otherwise they might need the node's room.
 struct WaitForSuccessors: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard !run.spec.returnsNodes, let cluster = run.cluster,
             let missing = run.shortfall(in: cluster, nodesAreOut: true)
         else { return nil }
-        let (reason, limit) = (run.text(missing), DurationFormatter.text(run.spec.timeouts.drain))
-        let deadline = node.failure(at: run.drainDeadline(node.progress), "drained, but after \(limit) \(reason)")
+        let (reason, limit) = (StuckPods.text(missing, in: run), DurationFormatter.text(run.spec.timeouts.drain))
+        let deadline = node.failure(
+            at: DrainWaits.drainDeadline(node.progress, in: run),
+            "drained, but after \(limit) \(reason)"
+        )
         return .wait(Wait(reason, since: node.progress.phaseStartedAt, deadline: deadline))
     }
 }
 
 struct WaitForVolumes: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard let count = run.cluster.flatMap(node.volumesToDetach) else { return nil }
         let limit = DurationFormatter.text(run.spec.timeouts.drain)
         var wait = node.wait(for: "\(count, "volume") to be detached")
         wait.deadline = node.failure(
-            at: run.drainDeadline(node.progress),
+            at: DrainWaits.drainDeadline(node.progress, in: run),
             "drained, but \(count) of its volumes are still attached after \(limit)"
         )
         return .wait(wait)
@@ -152,23 +170,29 @@ struct WaitForVolumes: NodeRule {
 }
 
 struct RecordDrain: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         .record(.drained(node: node.name))
     }
 }
 
-extension RunStateMachine {
+/// The timeouts of a drain.
+enum DrainWaits {
     /// Returns a wait that fails the node when its drain times out, or when an evicted pod takes too long to end.
     ///
     /// - Parameter onTimeout: the cause that the failure names in place of `reason`.
-    func drainWait(of node: NodeInWave, for reason: LocalizableMessage, onTimeout: LocalizableMessage? = nil) -> Wait {
-        let (limit, end) = (spec.timeouts.drain, drainDeadline(node.progress))
+    static func drainWait(
+        of node: NodeInWave,
+        for reason: LocalizableMessage,
+        onTimeout: LocalizableMessage? = nil,
+        in run: RunView
+    ) -> Wait {
+        let (limit, end) = (run.spec.timeouts.drain, drainDeadline(node.progress, in: run))
         var wait = node.wait(for: reason)
         // The start of a held drain moves on, to postpone its timeout. The user must see how long it has really waited.
-        wait.since = nodes[node.name]?.phaseStartedAt ?? wait.since
+        wait.since = run.nodes[node.name]?.phaseStartedAt ?? wait.since
         wait.deadline = node.failure(at: end, "not drained in \(DurationFormatter.text(limit)): \(onTimeout ?? reason)")
-        guard let podLimit = spec.timeouts.pod, let (pod, since) = node.firstLeavingPod else { return wait }
-        let podEnd = session.watchGaps.deadline(for: podLimit, since: since)
+        guard let podLimit = run.spec.timeouts.pod, let (pod, since) = node.firstLeavingPod else { return wait }
+        let podEnd = run.deadline(for: podLimit, since: since)
         if podEnd < end {
             wait.deadline = node.failure(
                 at: podEnd,
@@ -179,10 +203,10 @@ extension RunStateMachine {
     }
 
     /// If the drain may wait for Jobs to finish, that time is added to its timeout.
-    fileprivate func drainDeadline(_ progress: NodeProgress) -> Instant {
-        session.watchGaps.deadline(
-            for: spec.timeouts.drain,
-            since: jobDeadline(for: progress) ?? progress.phaseStartedAt
+    static func drainDeadline(_ progress: NodeProgress, in run: RunView) -> Instant {
+        run.deadline(
+            for: run.spec.timeouts.drain,
+            since: EvictionLimits.jobDeadline(for: progress, in: run) ?? progress.phaseStartedAt
         )
     }
 }

@@ -3,7 +3,7 @@ import Planning
 
 /// Evicts the pods that may leave now, and names what keeps the others.
 struct EvictPods: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard !node.isEmpty, let cluster = run.cluster else { return nil }
         let progress = node.progress
         let volumes = volumesInUse(on: node, cluster)
@@ -11,27 +11,38 @@ struct EvictPods: NodeRule {
         let running = node.podsToLeave.filter {
             !$0.terminating && (volumes == nil || $0.drainBehavior != .leavesWithNode)
         }
-        let free = run.podsFreeOfSharedServices(running, progress, cluster, &node.wave.serverPods)
+        let free = SharedServiceOrder.podsFreeOfSharedServices(
+            running,
+            progress,
+            cluster,
+            &node.wave.serverPods,
+            in: run
+        )
         let movable = free.filter {
-            run.siblingWithoutImage(of: $0, cluster) == nil && run.unwaivedDataLoss(onEvicting: $0, cluster) == nil
+            StuckPods.siblingWithoutImage(of: $0, cluster, in: run) == nil
+                && EvictionLimits.unwaivedDataLoss(onEvicting: $0, cluster, in: run) == nil
         }
-        let loss = free.lazy.compactMap { run.unwaivedDataLoss(onEvicting: $0, cluster)?.consequence(for: "\($0.id)") }
-            .first
+        let loss = free.lazy.compactMap {
+            EvictionLimits.unwaivedDataLoss(onEvicting: $0, cluster, in: run)?.consequence(for: "\($0.id)")
+        }
+        .first
         let (effects, limit) = evictions(of: movable, on: node, in: run, cluster)
-        let service = free.isEmpty ? run.sharedServiceWaitText(on: node.name, progress, &node.wave.serverPods) : nil
+        let service =
+            free.isEmpty
+            ? SharedServiceOrder.sharedServiceWaitText(on: node.name, progress, &node.wave.serverPods, in: run) : nil
         let request = oldestRequest(on: node)
         let reason =
             request?.reason ?? service ?? limit ?? loss ?? volumes
             ?? node.podsToLeave.first.map { "\($0.id) is ending" }
         let cause = service ?? loss ?? operatorText(among: running, cluster) ?? node.remainingPodsText
-        var wait = run.drainWait(of: node, for: reason ?? "its last pods", onTimeout: cause)
+        var wait = DrainWaits.drainWait(of: node, for: reason ?? "its last pods", onTimeout: cause, in: run)
         wait.since = request?.since ?? wait.since
-        if let pull = run.waitForFailedPull(on: node, cluster) {
+        if let pull = StuckPods.waitForFailedPull(on: node, cluster, in: run) {
             (wait.reason, wait.since) = (pull.reason, pull.since)
             wait.deadline = [wait.deadline, pull.deadline].compactMap(\.self).min { $0.at < $1.at }
         }
-        wait.recheckAt = progress.retryAt.values + run.sharedServiceDeadlines(progress)
-        if let end = run.jobDeadline(for: progress) { wait.recheckAt.append(end) }
+        wait.recheckAt = progress.retryAt.values + SharedServiceOrder.sharedServiceDeadlines(progress, in: run)
+        if let end = EvictionLimits.jobDeadline(for: progress, in: run) { wait.recheckAt.append(end) }
         if !node.wave.emptyNodes.isEmpty {
             wait.recheckAt += [endOfWaitForOtherPods(on: node, in: run)] + (node.wave.firstPodWait?.recheckAt ?? [])
         }
@@ -62,13 +73,13 @@ struct EvictPods: NodeRule {
     private func evictions(
         of pods: [Pod],
         on node: NodeInWave,
-        in run: RunStateMachine,
+        in run: RunView,
         _ cluster: WatchedClusterCache
     ) -> (effects: [RunEffect], reason: LocalizableMessage?) {
         let (progress, wave) = (node.progress, node.wave)
         var due = pods.filter { pod in
             if let retryAt = progress.retryAt[pod.uid], retryAt > run.now { return false }
-            return progress.leaving[pod.uid] == nil && !run.isAwaitedJob(pod, progress)
+            return progress.leaving[pod.uid] == nil && !EvictionLimits.isAwaitedJob(pod, progress, in: run)
         }.sorted { EvictionSortKey($0) < EvictionSortKey($1) }
         // A pod that waits for its node goes last, because its workload keeps the last healthy pod while it is Pending.
         let tied = Set(
@@ -77,13 +88,13 @@ struct EvictPods: NodeRule {
         )
         if !tied.isEmpty { due = due.filter { !tied.contains($0.uid) } + due.filter { tied.contains($0.uid) } }
         guard let first = due.first else { return ([], jobText(among: pods, progress, in: run)) }
-        var tracker = wave.budgetTracker.take() ?? run.makeBudgetTracker(cluster)
+        var tracker = wave.budgetTracker.take() ?? EvictionLimits.makeBudgetTracker(cluster, in: run)
         defer { wave.budgetTracker = tracker }
-        let isAtRisk = run.session.firstNodeTest != nil || !wave.emptyNodes.isEmpty
+        let isAtRisk = run.comparison.firstNodeTest.isRunning || !wave.emptyNodes.isEmpty
         let keepsLastPods = isAtRisk && mustKeepLastReplicas(among: pods, on: node, in: run, cluster)
         func isLast(_ pod: Pod) -> Bool {
             wave.lastReplicaGuard?.isLast(pod) == true
-                && (run.session.firstNodeTest != nil
+                && (run.comparison.firstNodeTest.isRunning
                     || wave.emptyNodes.contains { cluster.allowsSuccessor(of: pod, on: $0) })
         }
         func isKept(_ pod: Pod) -> Bool { (keepsLastPods || wave.hasRiskedLastPod) && isLast(pod) }
@@ -107,17 +118,20 @@ struct EvictPods: NodeRule {
         var others = tracker
         let rest = pods.filter { pod in !due.contains { $0.uid == pod.uid } }.map { others.reserveEviction(of: $0) }
         guard (answers.map(\.permission) + rest).allSatisfy(\.isBlocked) else { return ([], reason) }
-        return (answers.compactMap { run.effectForBlockedPod(for: $0, $1, on: node.name, progress) }, reason)
+        return (
+            answers.compactMap { EvictionLimits.effectForBlockedPod(for: $0, $1, on: node.name, progress, in: run) },
+            reason
+        )
     }
 
     private func takeEvictionSlots(
         for pods: [Pod],
         on node: NodeInWave,
-        in run: RunStateMachine
+        in run: RunView
     ) -> (effects: [RunEffect], reason: LocalizableMessage?) {
         let requests = pods.map { RunEffect.evict(node: node.name, pod: $0.id, uid: $0.uid) }
             .filter { !run.session.inFlight.contains($0) }
-        let slots = node.wave.evictionSlots ?? run.freeEvictionSlots()
+        let slots = node.wave.evictionSlots ?? EvictionLimits.freeEvictionSlots(in: run)
         node.wave.evictionSlots = max(0, slots - requests.count)
         let hasNoSlot =
             slots == 0 && requests.count == pods.count && !run.isServerSlow && run.spec.maxConcurrentEvictions != nil
@@ -134,20 +148,26 @@ struct EvictPods: NodeRule {
     private func mustKeepLastReplicas(
         among pods: [Pod],
         on node: NodeInWave,
-        in run: RunStateMachine,
+        in run: RunView,
         _ cluster: WatchedClusterCache
     ) -> Bool {
         let lastPods =
             node.wave.lastReplicaGuard
-            ?? LastReplicaGuard(cluster, leaving: run.leavingPods(cluster), testing: run.nodeUnderTest)
+            ?? LastReplicaGuard(
+                cluster,
+                leaving: EvictionLimits.leavingPods(cluster, in: run),
+                testing: PlaybookTest.nodeUnderTest(in: run)
+            )
         node.wave.lastReplicaGuard = lastPods
         if node.wave.firstPodWait != nil || !node.progress.leaving.isEmpty { return true }
-        let hasOthers = pods.contains { !lastPods.isLast($0) && !run.isAwaitedJob($0, node.progress) }
+        let hasOthers = pods.contains {
+            !lastPods.isLast($0) && !EvictionLimits.isAwaitedJob($0, node.progress, in: run)
+        }
         return run.isEvicting || hasOthers && run.now < endOfWaitForOtherPods(on: node, in: run)
     }
 
-    private func endOfWaitForOtherPods(on node: NodeInWave, in run: RunStateMachine) -> Instant {
-        max(node.progress.phaseStartedAt, run.recorded.podStartTracker.lastEviction) + RunStateMachine.schedulingTimeout
+    private func endOfWaitForOtherPods(on node: NodeInWave, in run: RunView) -> Instant {
+        max(node.progress.phaseStartedAt, run.recorded.podStartTracker.lastEviction) + PodStartCheck.schedulingTimeout
     }
 
     /// Names the operator that had to release one of these pods from its PDB.
@@ -164,10 +184,10 @@ struct EvictPods: NodeRule {
         return nil
     }
 
-    private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunStateMachine) -> LocalizableMessage? {
-        guard let pod = pods.first(where: { run.isAwaitedJob($0, progress) }) else { return nil }
+    private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunView) -> LocalizableMessage? {
+        guard let pod = pods.first(where: { EvictionLimits.isAwaitedJob($0, progress, in: run) }) else { return nil }
         if pod.owner == nil { return "\(pod.id) has no controller, and has to end by itself" }
-        guard let end = run.jobDeadline(for: progress) else {
+        guard let end = EvictionLimits.jobDeadline(for: progress, in: run) else {
             return "\(pod.id) belongs to a Job, which is never evicted"
         }
         return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(run.now)))"

@@ -10,7 +10,7 @@ struct NodeInWave {
     /// Those of `pods` that the drain has to remove.
     let podsToLeave: [Pod]
 
-    init(_ name: String, _ progress: NodeProgress, _ wave: ValuesSharedByWaveNodes, in run: RunStateMachine) {
+    init(_ name: String, _ progress: NodeProgress, _ wave: ValuesSharedByWaveNodes, in run: RunView) {
         (self.name, self.progress, self.wave) = (name, progress, wave)
         pods = progress.phase == .draining ? run.cluster?.pods(on: name) ?? [] : []
         podsToLeave = pods.filter { $0.isEvictable && !run.staysWithNode($0) }
@@ -50,16 +50,23 @@ final class ValuesSharedByWaveNodes {
     /// How many more evictions may start now.
     var evictionSlots: Int?
 
-    init(_ nodes: [String], _ mode: RunPauseOrStopMode, in run: RunStateMachine) {
+    init(_ nodes: [String], _ mode: RunPauseOrStopMode, in run: RunView) {
         self.mode = mode
         uncordonedNode = nodes.first { run.nodes[$0]?.isCordoned != true && !run.isFinished($0) }
         // The deadlines belong to the maintained node, not to the nodes that wait for it.
         evictionPause =
-            run.waitForSuspectNode.map { Wait($0.reason, since: $0.since, deadline: nil) } ?? run.waitForSchedulableNode
-        let unproven = run.unprovenNodes
-        emptyNodes = unproven.filter { run.servingPod(on: $0) == nil }.compactMap { run.cluster?.node($0) }
+            run.comparison.returnedNodes.waitForSuspectNode(in: run).map {
+                Wait($0.reason, since: $0.since, deadline: nil)
+            } ?? PodStartCheck.waitForSchedulableNode(in: run)
+        let unproven = PodStartCheck.unprovenNodes(in: run)
+        emptyNodes = unproven.filter { PodStartCheck.servingPod(on: $0, in: run) == nil }.compactMap {
+            run.cluster?.node($0)
+        }
         firstPodWait =
-            run.session.firstNodeTest.map { Wait(following: $0.wait) } ?? run.waitForNewPods(on: unproven)
-            ?? run.waitForUnscheduledPods
+            run.comparison.firstNodeTest.wait.map { Wait(following: $0) } ?? FailingPods.waitForNewPods(
+                on: unproven,
+                in: run
+            )
+            ?? PodStartCheck.waitForUnscheduledPods(in: run)
     }
 }

@@ -43,24 +43,24 @@ package struct RepeatedCheck: Sendable {
 
 /// Repeats each check until it passes, times out, or is not needed any more.
 struct RepeatChecks: BackgroundRule {
-    func decide(in run: inout RunStateMachine) -> Decision {
+    func decide(in run: inout RunView) -> Decision {
         var all = Decision.idle
-        for effect in run.session.checks.keys.sorted(by: { $0.sortKey < $1.sortKey }) {
-            run.restartEarlyProbeTimeout(of: effect)
+        for effect in run.session.checks.effects.sorted(by: { $0.sortKey < $1.sortKey }) {
+            run.session.checks.restartEarlyProbeTimeout(of: effect, in: run)
             guard let check = run.session.checks[effect], !check.isRunning else { continue }
-            guard let policy = run.retryPolicy(of: effect, check) else {
-                run.receive(.dropped(effect), at: run.now)
+            guard let policy = RetryPolicies.retryPolicy(of: effect, check, in: run) else {
+                run.session.drop(effect)
                 continue
             }
             guard let interval = policy.interval else { continue }
             if let events = policy.onTimeout, policy.deadline.map({ check.lastAt >= $0 }) == true {
-                if events.isEmpty { run.receive(.dropped(effect), at: run.now) }
+                if events.isEmpty { run.session.drop(effect) }
                 all.effects += events.map { .record($0) }
                 continue
             }
             let next = min(check.lastAt + interval, policy.deadline ?? check.lastAt + interval)
             let isLast = policy.deadline.map { run.now >= $0 } ?? false
-            run.session.checks[effect]?.isLast = isLast
+            run.session.checks.setIsLast(isLast, of: effect)
             let wait = Wait(check.last.reason, since: check.since, deadline: nil, recheckAt: [next])
             all = all.beside(.wait(wait, doing: run.now >= next ? [effect] : []))
         }
@@ -70,8 +70,8 @@ struct RepeatChecks: BackgroundRule {
 
 /// Deletes each probe pod whose check has ended.
 struct DeleteProbePods: BackgroundRule {
-    func decide(in run: inout RunStateMachine) -> Decision {
-        let unused = run.session.probePods.filter { node, _ in
+    func decide(in run: inout RunView) -> Decision {
+        let unused = run.comparison.probePods.filter { node, _ in
             let users: [RunEffect] = [
                 .measureNode(node: node), .tryConnections(node: node), .runProbePod(node: node),
                 .retestNode(node: node),
@@ -80,7 +80,7 @@ struct DeleteProbePods: BackgroundRule {
         }
         var effects: [RunEffect] = []
         for (node, pod) in unused.sorted(by: { $0.key < $1.key }) {
-            run.session.probePods[node] = nil
+            run.comparison.probePods[node] = nil
             effects.append(.deleteProbePod(node: node, pod: pod))
         }
         return Decision(effects: effects)

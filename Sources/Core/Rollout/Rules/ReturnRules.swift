@@ -2,36 +2,39 @@ import ClusterModel
 
 /// A node that failed after its uncordon lacks its new cordon if Evenkeel crashed right after the failure.
 struct CordonFailedNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard node.progress.hasFailedInService, !node.progress.isCordoned else { return nil }
         return .wait(node.wait(for: "its cordon"), doing: [.cordon(node: node.name)])
     }
 }
 
 struct WaitUntilFit: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard run.spec.returnsNodes, let cluster = run.cluster, let decision = run.awaitFitness(of: node.name, cluster)
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        guard run.spec.returnsNodes, let cluster = run.cluster,
+            let decision = NodeFitness.awaitFitness(of: node.name, cluster, in: run)
         else { return nil }
         return node.wave.mode == .stopSoon ? .idle : decision
     }
 }
 
 struct RecordVerification: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         .record(.verified(node: node.name))
     }
 }
 
 /// The node stays cordoned if a gate has failed, or if the run must halt before the gates have passed.
 struct WaitForNodeGates: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         if run.recorded.failedGate != nil { return .idle }
-        return run.awaitGates(beforeReturnOf: node.name).map { node.wave.mode == .stopSoon ? .idle : $0 }
+        return run.session.gates.awaitGates(beforeReturnOf: node.name, in: run).map {
+            node.wave.mode == .stopSoon ? .idle : $0
+        }
     }
 }
 
 struct ReturnNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         if run.spec.returnsNodes { return .wait(node.wait(for: "its uncordon"), doing: [.uncordon(node: node.name)]) }
         guard run.spec.deletesNodes else { return .record(.retired(node: node.name)) }
         return .wait(node.wait(for: "the deletion of its Node object"), doing: [.deleteNode(node: node.name)])
@@ -40,14 +43,14 @@ struct ReturnNode: NodeRule {
 
 /// An uncordoned node has recovered when its workloads are healthy again. ``WorkOnWave`` has the deadline for that.
 struct WaitForWorkloads: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard node.progress.phase == .returned, node.wave.mode == .normal, let cluster = run.cluster else { return nil }
-        if let since = run.session.notReadySince[node.name] {
+        if let since = run.comparison.returnedNodes.notReadySince[node.name] {
             return .wait(Wait("not Ready again", since: since, deadline: nil))
         }
-        let missing = run.session.workloadsToRecover[node.name, default: []].compactMap {
+        let missing = run.session.recovery.workloadsToRecover[node.name, default: []].compactMap {
             run.shortfall(of: $0, in: cluster, nodesAreOut: !run.spec.returnsNodes)
         }
-        return missing.min { $0.workload < $1.workload }.map { .wait(node.wait(for: run.text($0))) }
+        return missing.min { $0.workload < $1.workload }.map { .wait(node.wait(for: StuckPods.text($0, in: run))) }
     }
 }

@@ -1,24 +1,24 @@
 /// Decides what the run as a whole does next.
 protocol RunRule: Sendable {
     /// Returns nil if the next rule may decide.
-    func decide(in run: inout RunStateMachine) -> Decision?
+    func decide(in run: inout RunView) -> Decision?
 }
 
 /// Decides about work that goes on beside whatever the run does. Each of these rules is always asked.
 protocol BackgroundRule: Sendable {
-    func decide(in run: inout RunStateMachine) -> Decision
+    func decide(in run: inout RunView) -> Decision
 }
 
 /// Decides whether a wave or a task may start.
 protocol StartRule: Sendable {
     /// Returns nil if this rule allows the start.
-    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision?
+    func decide(before work: UpcomingWork, in run: inout RunView) -> Decision?
 }
 
 /// Decides what a node does next.
 protocol NodeRule: Sendable {
     /// Returns nil if the next rule may decide.
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision?
+    func decide(for node: NodeInWave, in run: RunView) -> Decision?
 }
 
 /// The order of all rules. In each list but `background`, the first rule that answers wins. A new rule is one type, and one line here.

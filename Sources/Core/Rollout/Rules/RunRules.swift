@@ -2,13 +2,13 @@ import ClusterModel
 import Planning
 
 struct CarryOutPermanentSkips: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
-        run.permanentSkipEffects().map { Decision(effects: $0) }
+    func decide(in run: inout RunView) -> Decision? {
+        NodeSkips.permanentSkipEffects(in: run).map { Decision(effects: $0) }
     }
 }
 
 struct RecordPendingSkips: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         let skips = run.pendingSkips.sorted { $0.key < $1.key }
         guard !skips.isEmpty, run.currentWave != nil, run.cluster != nil else { return nil }
         return Decision(effects: skips.map { .record(.skipped(node: $0.key, because: $0.value)) })
@@ -17,31 +17,33 @@ struct RecordPendingSkips: RunRule {
 
 /// While a maintained node looks broken, no wave and no task starts.
 struct WaitForReturnedNodes: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         guard let cluster = run.cluster else { return nil }
-        let started = run.firstPodStartEffects(cluster)
+        let started = PodStartCheck.firstPodStartEffects(cluster, in: run)
         if !started.isEmpty { return Decision(effects: started) }
-        run.trackOtherOutages(cluster)
-        guard let wait = run.waitForSuspectNode else { return nil }
+        PodTracking.trackOtherOutages(cluster, in: &run)
+        guard let wait = run.comparison.returnedNodes.waitForSuspectNode(in: run) else { return nil }
         guard var wave = run.currentWave else { return .wait(wait) }
         if !run.recorded.isAdmitted {
             // While the run waits for a maintenance window, it holds no lock. Users may then make nodes NotReady on
             // purpose, so such nodes do not fail.
             if !run.recorded.hasBegun(wave),
-                let window = WaitForWindow().decide(before: run.upcomingWork(wave, cluster), in: &run)
+                let window = WaitForWindow().decide(before: UpcomingWork.upcomingWork(wave, cluster, in: run), in: &run)
             {
                 return window
             }
-            run.session.waitingSince = nil
+            run.session.waveStart.resetTimeout()
         }
-        wave.nodes = run.nodeCounts().unrecovered
-        return Decision.wait(wait, doing: run.uncordonInterruptedDrains(while: [])).beside(run.work(on: wave, cluster))
+        wave.nodes = run.nodeCounts.unrecovered
+        return Decision.wait(wait, doing: WaveWork.uncordonInterruptedDrains(while: [], in: run)).beside(
+            WaveWork.work(on: wave, cluster, in: &run)
+        )
     }
 }
 
 /// After the last wave, a person must look at the nodes that are not done.
 struct HaltForFailedNodes: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         guard run.currentWave == nil else { return nil }
         let failed = run.nodes.filter { $0.value.phase == .failed || $0.value.isUnreachable || $0.value.lacksImage }
         let needsPerson =
@@ -56,7 +58,7 @@ struct HaltForFailedNodes: RunRule {
 
 /// Runs the playbook's preparation steps on all nodes before the first node is cordoned.
 struct PrepareNodes: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         let unprepared = run.spec.nodesToPrepare.subtracting(run.recorded.preparedNodes)
         guard !unprepared.isEmpty, !run.spec.onlyFinishesStartedNodes, let wave = run.currentWave,
             let cluster = run.cluster
@@ -76,7 +78,7 @@ struct PrepareNodes: RunRule {
         let others: LocalizableMessage = waiting.count > 1 ? " and \(waiting.count - 1, "other node")" : ""
         let reason: LocalizableMessage = "\(first)\(others): the preparation of the playbook has to end"
         let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
-        return Decision.wait(wait).beside(run.continueStartedNodes(of: wave, cluster)).adding(
+        return Decision.wait(wait).beside(WaveWork.continueStartedNodes(of: wave, cluster, in: &run)).adding(
             next.map { .prepare(node: $0) }
         )
     }
@@ -87,32 +89,16 @@ struct PrepareNodes: RunRule {
 
 /// After a canary wave, the cluster must stay as healthy as before for some time.
 struct WatchCanary: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
-        guard var end = run.recorded.soakEnd, let wave = run.currentWave, let cluster = run.cluster else { return nil }
-        let filling = run.bringPods(toCanary: run.canaryNodes, cluster)
-        if run.session.isFillingCanary { run.session.canaryFilledAt = run.now }
-        run.session.isFillingCanary = filling?.wait != nil
-        if let filling { return filling }
-        if let filled = run.session.canaryFilledAt { end = max(end, filled + run.spec.soak) }
-        if let problem = run.canaryProblem(in: cluster) {
-            let since = run.session.canaryProblemSince ?? run.now
-            run.session.canaryProblemSince = since
-            run.session.waitingSince = nil
-            let limit = run.session.watchGaps.deadline(for: run.spec.timeouts.recover, since: since)
-            let deadline = Wait.Deadline(limit, then: .halted(reason: "the canary wave did not hold: \(problem)"))
-            return .wait(Wait("the canary wave does not hold: \(problem)", since: since, deadline: deadline))
-        }
-        run.session.canaryProblemSince = nil
-        if run.now >= end { return nil }
-        let reason: LocalizableMessage =
-            "the canary is watched for \(DurationFormatter.text(run.spec.soak)) before the others start"
-        return run.haltInSoak(until: end, wave) ?? run.pauseStarts(until: end, because: reason)
+    func decide(in run: inout RunView) -> Decision? {
+        let decision = run.session.canary.watchCanary(&run.comparison.sparePods, in: run)
+        if run.session.canary.hasProblem, decision != nil { run.session.waveStart.resetTimeout() }
+        return decision
     }
 }
 
 /// The user can execute only a part of a plan, up to a chosen wave.
 struct HaltAfterLastWave: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         guard let last = run.spec.lastWave, let wave = run.currentWave, wave.number > last, run.cluster != nil,
             !run.recorded.isAdmitted, !run.recorded.hasBegun(wave)
         else { return nil }
@@ -125,15 +111,15 @@ struct HaltAfterLastWave: RunRule {
 }
 
 struct CompleteCanary: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         guard !run.recorded.isAdmitted, let wave = run.currentWave, let cluster = run.cluster else { return nil }
-        return run.insertCanaryIfNeeded(before: wave, cluster).map { Decision(effects: $0) }
+        return run.session.canary.insertCanaryIfNeeded(before: wave, cluster, in: run).map { Decision(effects: $0) }
     }
 }
 
 /// Runs the work between two waves, such as a `once` step.
 struct RunNextTask: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         if run.runningTask != nil { return .idle }
         guard !run.recorded.isAdmitted, let task = run.recorded.nextTask else { return nil }
         if run.cluster == nil { return .idle }
@@ -144,36 +130,39 @@ struct RunNextTask: RunRule {
         // Interrupted work might be half done, and a failed machine might be out of service. So both continue as a
         // node in maintenance does.
         if progress.startedAt != nil, task.machine != nil || !progress.hasFailed {
-            return run.isPausedByWindow(at: run.now) ? run.awaitNextWindow(for: "\(task.title)", mayHalt: true) : start
+            return WindowWaits.isPausedByWindow(at: run.now, in: run)
+                ? WindowWaits.awaitNextWindow(for: "\(task.title)", mayHalt: true, in: run) : start
         }
         if let node = run.recorded.unfinishedNodes(before: task).first {
             return .record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))
         }
-        return run.decide(before: run.upcomingWork(task)) ?? start
+        return RuleEvaluator.decide(before: UpcomingWork.upcomingWork(task, in: run), in: &run) ?? start
     }
 }
 
 struct RebalancePods: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
-        run.rebalance()
+    func decide(in run: inout RunView) -> Decision? {
+        Rebalancing.rebalance(in: run)
     }
 }
 
 /// The last pods that have moved must be reached too. Each connection ends with its own timeout.
 struct WaitForConnections: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
-        run.waitForNewPods(on: run.podsToReach.compactMap(\.pod.node)).map { .wait($0) }
+    func decide(in run: inout RunView) -> Decision? {
+        FailingPods.waitForNewPods(on: FailingPods.podsToReach(in: run).compactMap(\.pod.node), in: run).map {
+            .wait($0)
+        }
     }
 }
 
 struct WaitForServicesAtEnd: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
-        run.awaitServices(since: run.session.services.lastChangeAt)
+    func decide(in run: inout RunView) -> Decision? {
+        run.comparison.services.awaitServices(since: run.comparison.services.lastChangeAt, in: run)
     }
 }
 
 struct FinishRun: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
-        run.awaitGatesAtEnd() ?? Decision(effects: [.record(.finished), .conclude(.finished)])
+    func decide(in run: inout RunView) -> Decision? {
+        run.session.gates.awaitGatesAtEnd(in: run) ?? Decision(effects: [.record(.finished), .conclude(.finished)])
     }
 }

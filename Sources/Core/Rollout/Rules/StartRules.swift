@@ -11,11 +11,12 @@ struct UpcomingWork {
     var gatePoint: HealthGateTrigger
 }
 
-extension RunStateMachine {
+extension UpcomingWork {
     private static let expectedOnceStepDuration: Duration = .seconds(60)
 
-    func upcomingWork(_ wave: Wave, _ cluster: WatchedClusterCache) -> UpcomingWork {
-        let duration = spec.windows.isAlwaysOpen ? .zero : estimatedMaxDuration(of: wave, cluster)
+    static func upcomingWork(_ wave: Wave, _ cluster: WatchedClusterCache, in run: RunView) -> UpcomingWork {
+        let duration =
+            run.spec.windows.isAlwaysOpen ? .zero : WindowWaits.estimatedMaxDuration(of: wave, cluster, in: run)
         return UpcomingWork(
             title: "wave \(wave.number)",
             nodes: wave.nodes,
@@ -24,21 +25,21 @@ extension RunStateMachine {
         )
     }
 
-    func upcomingWork(_ task: BetweenWavesTask) -> UpcomingWork {
-        let duration = task.machine == nil ? Self.expectedOnceStepDuration : spec.expected.maintenance
+    static func upcomingWork(_ task: BetweenWavesTask, in run: RunView) -> UpcomingWork {
+        let duration = task.machine == nil ? Self.expectedOnceStepDuration : run.spec.expected.maintenance
         return UpcomingWork(title: "\(task.title)", nodes: [], duration: duration, gatePoint: .task(task.name))
     }
 }
 
 struct WaitForWindow: StartRule {
-    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
-        run.session.awaitedWindowStart = nil
+    func decide(before work: UpcomingWork, in run: inout RunView) -> Decision? {
+        run.session.waveStart.awaitWindow(at: nil)
         if run.spec.onlyFinishesStartedNodes {
-            return run.haltUntilWindow(work.nodes, "\(work.title) does not start now")
+            return WindowWaits.haltUntilWindow(work.nodes, "\(work.title) does not start now", in: run)
         }
-        guard let start = run.nextWindowStart(for: work.duration) else {
-            if run.nextWindowStart(for: .seconds(1)) == nil {
-                return .record(run.haltWithoutWindow(before: work.title))
+        guard let start = WindowWaits.nextWindowStart(for: work.duration, in: run) else {
+            if WindowWaits.nextWindowStart(for: .seconds(1), in: run) == nil {
+                return .record(WindowWaits.haltWithoutWindow(before: work.title))
             }
             let time = DurationFormatter.text(work.duration)
             return .record(
@@ -46,15 +47,16 @@ struct WaitForWindow: StartRule {
             )
         }
         if start <= run.now { return nil }
-        (run.session.waitingSince, run.session.awaitedWindowStart) = (nil, start)
-        run.forgetAnswersOfWaveGates()
+        run.session.waveStart.awaitWindow(at: start)
+        run.session.gates.forgetAnswersOfWaveGates()
         var reason: LocalizableMessage =
             "\(work.title) waits for the maintenance window that opens at \(run.spec.windows.text(start))"
         if let freeze = run.spec.windows.freeze(between: run.now, and: start) {
             reason = "\(reason), after a freeze: \(freeze.reason)"
         }
         return run.spec.isUnattended
-            ? run.haltUntilWindow(work.nodes, reason) : run.pauseStarts(until: start, because: reason)
+            ? WindowWaits.haltUntilWindow(work.nodes, reason, in: run)
+            : WindowWaits.pauseStarts(until: start, because: reason, in: run)
     }
 }
 
@@ -63,23 +65,23 @@ struct RecordBaseline: StartRule {
     /// With four sources, this stays below the ten sessions that sshd allows on one connection.
     private static let maxConcurrentNodes = 24
 
-    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
-        guard run.spec.podCheck?.recordsBaseline == true, !run.session.hasBaseline, run.currentWave != nil,
+    func decide(before work: UpcomingWork, in run: inout RunView) -> Decision? {
+        guard run.spec.podCheck?.recordsBaseline == true, !run.comparison.baseline.isRecorded, run.currentWave != nil,
             !run.recorded.hasBegunWave
         else { return nil }
         let reason: LocalizableMessage = "the run records what works before the maintenance"
         let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
-        let next = run.session.nodesToMeasure.prefix(Self.maxConcurrentNodes)
+        let next = run.comparison.baseline.nodesToMeasure.prefix(Self.maxConcurrentNodes)
         let isBusy = !next.isEmpty || run.session.inFlight.contains { run.isDeletingProbePod(on: $0.node ?? "") }
         let measurements = next.filter { !run.isDeletingProbePod(on: $0) }.map { RunEffect.measureNode(node: $0) }
-        return .wait(wait, doing: isBusy || !run.session.probePods.isEmpty ? measurements : [.recordBaseline])
+        return .wait(wait, doing: isBusy || !run.comparison.probePods.isEmpty ? measurements : [.recordBaseline])
     }
 }
 
 struct WaitForServices: StartRule {
-    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
-        if !run.serviceFailures.isEmpty { run.session.waitingSince = nil }
-        return run.awaitServices(since: run.session.services.lastChangeAt)
+    func decide(before work: UpcomingWork, in run: inout RunView) -> Decision? {
+        if !run.comparison.services.serviceFailures(in: run).isEmpty { run.session.waveStart.resetTimeout() }
+        return run.comparison.services.awaitServices(since: run.comparison.services.lastChangeAt, in: run)
     }
 }
 
@@ -87,11 +89,15 @@ struct WaitForServices: StartRule {
 struct WaitForOtherServers: StartRule {
     private static let interval: Duration = .seconds(2)
 
-    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
-        guard let problem = run.backendLosingItsServers(with: work.nodes.filter { run.nodes[$0]?.phase == .pending }),
-            let round = run.session.services.round
+    func decide(before work: UpcomingWork, in run: inout RunView) -> Decision? {
+        guard
+            let problem = run.comparison.services.backendLosingItsServers(
+                with: work.nodes.filter { run.nodes[$0]?.phase == .pending },
+                in: run
+            ),
+            let round = run.comparison.services.round
         else { return nil }
-        run.session.waitingSince = nil
+        run.session.waveStart.resetTimeout()
         let reason: LocalizableMessage = "\(work.title) cannot start yet: \(problem)"
         let (since, next) = (run.startOfWait(for: reason), round.end + Self.interval)
         let halt = RunEvent.halted(reason: reason, code: .notProven)
@@ -105,9 +111,9 @@ struct WaitForOtherServers: StartRule {
 
 /// The gates of waves are asked only while no node is in maintenance, because they must see that node's effect.
 struct WaitForStartGates: StartRule {
-    func decide(before work: UpcomingWork, in run: inout RunStateMachine) -> Decision? {
-        guard let gates = run.awaitGates(before: work.gatePoint) else { return nil }
-        run.session.waitingSince = nil
+    func decide(before work: UpcomingWork, in run: inout RunView) -> Decision? {
+        guard let gates = run.session.gates.awaitGates(before: work.gatePoint, in: run) else { return nil }
+        run.session.waveStart.resetTimeout()
         let inMaintenance = work.nodes.first { node in
             run.nodes[node].map { $0.isCordoned && ($0.isDrained || !$0.isUntouched) } == true && !run.isFinished(node)
         }

@@ -2,20 +2,21 @@ import ClusterModel
 
 /// A stopping run starts no playbook that is untested, or has made a node fail.
 struct WaitForFirstNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         if node.wave.mode != .normal, run.isWaitingForFirstStep(node.name), !node.progress.hasFailed,
-            run.nodeUnderTest != nil || run.nodes.values.contains(where: { $0.hasFailed && $0.phase == .failed })
+            PlaybookTest.nodeUnderTest(in: run) != nil
+                || run.nodes.values.contains(where: { $0.hasFailed && $0.phase == .failed })
         {
             return .idle
         }
-        guard run.isStepHeldByFirstNode(node.name) else { return nil }
-        return node.wave.mode == .normal ? Decision(wait: run.waitForFirstNode) : .idle
+        guard run.session.firstNode.isStepHeldByFirstNode(node.name, in: run) else { return nil }
+        return node.wave.mode == .normal ? Decision(wait: run.session.firstNode.waitForFirstNode(in: run)) : .idle
     }
 }
 
 /// No node starts its playbook while the playbook might have broken another node.
 struct WaitForMaintainedNodes: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard node.isBeforePlaybook(in: run) else { return nil }
         if let pause = node.wave.evictionPause { return .wait(pause) }
         // No maintained node shows a fault so far, so the drained node uses the wait to try its connections.
@@ -27,15 +28,16 @@ struct WaitForMaintainedNodes: NodeRule {
 
 /// The drain has brought pods to the maintained nodes, so a probe can show a fault of these nodes only now.
 struct WaitForServicesBeforeStep: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        node.isBeforePlaybook(in: run) ? run.awaitServices(since: node.progress.phaseStartedAt) : nil
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        node.isBeforePlaybook(in: run)
+            ? run.comparison.services.awaitServices(since: node.progress.phaseStartedAt, in: run) : nil
     }
 }
 
 /// Only a connection that works on the drained node is required after its steps.
 struct TryConnections: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        guard run.hasUntriedConnections(node.name) else { return nil }
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        guard NodeFitness.hasUntriedConnections(node.name, in: run) else { return nil }
         return .wait(
             node.wait(for: "its connections are tried before its steps"),
             doing: run.isDeletingProbePod(on: node.name) ? [] : [.tryConnections(node: node.name)]
@@ -45,16 +47,16 @@ struct TryConnections: NodeRule {
 
 /// This rule takes a slot, so it comes after all other waits.
 struct WaitForMaintenanceSlot: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard node.isBeforePlaybook(in: run) else { return nil }
-        let slots = node.wave.maintenanceSlots ?? run.cluster.map(run.freeMaintenanceSlots) ?? 0
+        let slots = node.wave.maintenanceSlots ?? run.cluster.map { WaveWork.freeMaintenanceSlots($0, in: run) } ?? 0
         node.wave.maintenanceSlots = max(0, slots - 1)
         return slots > 0 ? nil : .wait(node.wait(for: "another node has to return first"))
     }
 }
 
 struct RunNextStep: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         let (steps, progress) = (run.spec.steps[node.name, default: []], node.progress)
         // Nothing has changed a node without steps, so there is nothing to check.
         guard progress.stepsDone < steps.count else { return .record(.verified(node: node.name)) }
@@ -67,15 +69,7 @@ struct RunNextStep: NodeRule {
 }
 
 extension NodeInWave {
-    fileprivate func isBeforePlaybook(in run: RunStateMachine) -> Bool {
+    fileprivate func isBeforePlaybook(in run: RunView) -> Bool {
         wave.mode == .normal && run.isWaitingForFirstStep(name)
-    }
-}
-
-extension RunStateMachine {
-    /// True if the node's first step is about to start, and has to wait for the effect `tryConnections`.
-    func hasUntriedConnections(_ node: String) -> Bool {
-        guard recorded.nodeBaselines[node]?.untried != nil, isWaitingForFirstStep(node) else { return false }
-        return stopReason == nil || nodes[node]?.isUntouched == false && !isAborting
     }
 }

@@ -4,7 +4,7 @@ import Planning
 /// A script outlives the process that has started it. So a task is not given up while its script still runs: no cordon
 /// would keep the next wave, or the next run, from starting beside it.
 struct WaitForEarlierScript: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         guard let task = run.recorded.remainingTasks.first, !run.session.tasksWithoutScript.contains(task) else {
             return nil
         }
@@ -17,28 +17,29 @@ struct WaitForEarlierScript: RunRule {
 
 /// Uncordons the nodes of an aborted run where that is safe.
 struct AbortRun: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         guard run.isAborting else { return nil }
         guard run.cluster != nil else { return .idle }
         let owned = run.recorded.cordonedNodes.filter { run.nodes[$0]?.remark == nil }
         if owned.isEmpty, run.hasOnlyCancellableEffects { return .record(.aborted) }
-        return run.decide(for: owned, in: .abort)
+        return RuleEvaluator.decide(for: owned, in: .abort, &run)
     }
 }
 
 /// Halts a stopping run as soon as no node has an action or a wait left.
 struct StopRun: RunRule {
-    func decide(in run: inout RunStateMachine) -> Decision? {
+    func decide(in run: inout RunView) -> Decision? {
         guard let reason = run.stopReason else { return nil }
         // A first node that has failed keeps its place, so that no other node gets the playbook.
         if let wave = run.currentWave, let cluster = run.cluster,
-            run.session.firstNode.flatMap({ run.nodes[$0]?.phase }) != .failed
+            run.session.firstNode.name.flatMap({ run.nodes[$0]?.phase }) != .failed
         {
-            run.trackFirstNode(in: wave, cluster)
+            run.session.firstNode.trackFirstNode(in: wave, cluster, run)
         }
-        let nodes = run.decide(
+        let nodes = RuleEvaluator.decide(
             for: run.recorded.nodeToUndo.map { [$0] } ?? run.currentWave?.nodes ?? [],
-            in: run.recorded.stopsAfterCurrentStep ? .stopSoon : .stop
+            in: run.recorded.stopsAfterCurrentStep ? .stopSoon : .stop,
+            &run
         )
         guard nodes.isIdle, run.hasOnlyCancellableEffects else { return nodes }
         return .record(.halted(reason: reason, code: run.recorded.stopsOnRequest ? .interrupted : .other))
@@ -46,7 +47,7 @@ struct StopRun: RunRule {
 }
 
 struct ReleaseNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         .wait(
             node.wait(for: "its uncordon"),
             doing: run.hasEffectInFlight(node.name) ? [] : [.uncordon(node: node.name)]
@@ -55,17 +56,17 @@ struct ReleaseNode: NodeRule {
 }
 
 struct CleanUpFailedNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard let cluster = run.cluster else {
             let hasWork = node.progress.isUntouched || run.recorded.wantsUndo(on: node.name)
             return hasWork ? .wait(node.wait(for: "the cluster cannot be seen")) : nil
         }
-        return run.cleanUpFailedNode(node.name, node.progress, cluster)
+        return NodeCleanUp.cleanUpFailedNode(node.name, node.progress, cluster, in: run)
     }
 }
 
 struct RollBackNode: NodeRule {
-    func decide(for node: NodeInWave, in run: RunStateMachine) -> Decision? {
-        run.cluster.map { run.rollBack(node.name, node.progress, $0) }
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        run.cluster.map { NodeCleanUp.rollBack(node.name, node.progress, $0, in: run) }
     }
 }

@@ -3,21 +3,21 @@ import Planning
 
 /// Keeps the journal up to date with what the pods do, so that a resume or a takeover knows it too.
 struct RecordPods: BackgroundRule {
-    func decide(in run: inout RunStateMachine) -> Decision {
-        let restarted = run.session.maintainedPods.newRestarts
-        run.session.maintainedPods.newRestarts = []
+    func decide(in run: inout RunView) -> Decision {
+        let restarted = run.comparison.maintainedPods.newRestarts
+        run.comparison.maintainedPods.newRestarts = []
         // A run that waits for its window holds no Lease, so it must not write to the cluster.
-        guard run.session.awaitedWindowStart == nil else { return .idle }
+        guard run.session.waveStart.awaitedWindowStart == nil else { return .idle }
         var events = restarted.compactMap { pod in
             pod.node.map { RunEvent.podRestarted(node: $0, pod: pod.id, uid: pod.uid, count: pod.restarts) }
         }
         if let baseline = run.recorded.baseline?.pods, let cluster = run.cluster {
-            let owners = run.session.maintainedPods.healthyOwners.subtracting(baseline.healthyOwners)
+            let owners = run.comparison.maintainedPods.healthyOwners.subtracting(baseline.healthyOwners)
             let complete = baseline.brokenPods.filter {
                 cluster.healthyPods[$0.key, default: 0] >= cluster.expectedPods(of: $0.key)
             }
-            let recovered = run.session.maintainedPods.recoveredPods.union(complete.values.joined())
-            run.session.maintainedPods.recoveredPods = []
+            let recovered = run.comparison.maintainedPods.recoveredPods.union(complete.values.joined())
+            run.comparison.maintainedPods.recoveredPods = []
             if !owners.isEmpty || !recovered.isEmpty {
                 events.append(
                     .baselineExtended(by: .init(healthyOwners: owners.sorted(), recoveredPods: recovered.sorted()))
@@ -30,75 +30,35 @@ struct RecordPods: BackgroundRule {
 
 /// Tells the user once why a failure blames no node, and again if the excuse has ended in between.
 struct RecordExcuses: BackgroundRule {
-    func decide(in run: inout RunStateMachine) -> Decision {
+    func decide(in run: inout RunView) -> Decision {
         guard run.cluster != nil else { return .idle }
-        var excuses = Dictionary(uniqueKeysWithValues: run.podExcuses.map { ("\($0.key)", $0.value) })
-        for failure in run.session.services.failures {
+        var excuses = Dictionary(uniqueKeysWithValues: FailingPods.podExcuses(in: run).map { ("\($0.key)", $0.value) })
+        for failure in run.comparison.services.failures {
             excuses[failure.observation.name] = failure.excuse.map { "\(failure.observation.title) fails, but \($0)" }
         }
-        let new = excuses.filter { !run.session.excused.contains($0.key) }.values.sorted()
-        run.session.excused = Set(excuses.keys)
+        let new = excuses.filter { !run.comparison.excused.contains($0.key) }.values.sorted()
+        run.comparison.excused = Set(excuses.keys)
         return Decision(effects: new.map { .record(.failureExcused(reason: $0)) })
     }
 }
 
 /// Time alone changes what a pod counts as: it becomes available after its `minReadySeconds`, or overdue.
 struct WaitForStartingPods: BackgroundRule {
-    func decide(in run: inout RunStateMachine) -> Decision {
+    func decide(in run: inout RunView) -> Decision {
         let availability = run.nextAvailability.map {
             Wait("a pod has to stay Ready for its minReadySeconds", since: run.now, deadline: nil, recheckAt: [$0])
         }
-        return Decision(otherWaits: run.waitsForStartingPods + [availability].compactMap(\.self))
+        return Decision(otherWaits: FailingPods.waitsForStartingPods(in: run) + [availability].compactMap(\.self))
     }
 }
 
-/// Connects to each new pod on a maintained node, and again to all pods there at growing intervals. The number of
-/// connections stays small, because a server such as MySQL blocks a host after a hundred empty ones.
 struct ReachPods: BackgroundRule {
-    private static let retryInterval: Duration = .seconds(2)
-    private static let shortestInterval: Duration = .seconds(5)
-    private static let maxNodesAtOnce = 8
+    func decide(in run: inout RunView) -> Decision { run.comparison.connectionRounds.advance(in: run) }
+}
 
-    func decide(in run: inout RunStateMachine) -> Decision {
-        guard run.spec.podCheck?.checksConnections == true, run.recorded.baseline?.workloads.isEmpty == false,
-            run.cluster != nil, !run.isIdle(at: run.now, for: .zero)
-        else { return .idle }
-        let busy = Set(
-            run.session.inFlight.observations.compactMap { if case .reachPods(let node, _) = $0 { node } else { nil } }
-        )
-        let isRound = run.now >= run.session.nextConnectionRound
-        // An attempt that leaves a new pod without a result must not be repeated at once.
-        let pods = run.podsToReach.filter { isRound || $0.isNew && !run.session.triedPods.contains($0.pod.uid) }.map(
-            \.pod
-        )
-        var work = Dictionary(grouping: pods) { $0.node ?? "" }.filter { !busy.contains($0.key) }
-        if isRound {
-            (run.session.nextConnectionRound, run.session.triedPods) = (run.now + Self.retryInterval, [])
-            for node in dueNodes(in: run).filter({ !busy.contains($0) }).prefix(
-                max(0, Self.maxNodesAtOnce - busy.count)
-            ) {
-                (work[node], run.session.podsReachedAt[node]) = (run.comparedPods(on: node), run.now)
-            }
-        }
-        let next = work.filter { !$0.value.isEmpty }.sorted { $0.key < $1.key }.prefix(
-            max(0, Self.maxNodesAtOnce - busy.count)
-        )
-        run.session.triedPods.formUnion(next.flatMap(\.value).map(\.uid))
-        let wait = Wait(
-            "the next connections to pods",
-            since: run.now,
-            deadline: nil,
-            recheckAt: [run.session.nextConnectionRound]
-        )
-        return .wait(wait, doing: next.map { .reachPods(node: $0.key, pods: $0.value.map(\.id).sorted()) })
-    }
-
-    private func dueNodes(in run: RunStateMachine) -> [String] {
-        run.nodes.filter { node, progress in
-            guard run.isBackInService(node) else { return false }
-            let last = max(run.session.podsReachedAt[node] ?? progress.phaseStartedAt, progress.phaseStartedAt)
-            return run.now >= last + max(Self.shortestInterval, last.since(progress.phaseStartedAt) / 2)
-        }.keys.sorted()
+struct TestFirstNode: BackgroundRule {
+    func decide(in run: inout RunView) -> Decision {
+        run.comparison.firstNodeTest.advance(&run.comparison.sparePods, holding: &run.session.firstNode, in: run)
     }
 }
 
@@ -107,12 +67,14 @@ struct ReachPods: BackgroundRule {
 struct WatchServices: BackgroundRule {
     private static let interval: Duration = .seconds(2)
 
-    func decide(in run: inout RunStateMachine) -> Decision {
-        guard let first = run.session.services.failures.first, let round = run.session.services.round,
-            run.session.awaitedWindowStart == nil
+    func decide(in run: inout RunView) -> Decision {
+        guard let first = run.comparison.services.failures.first, let round = run.comparison.services.round,
+            run.session.waveStart.awaitedWindowStart == nil
         else { return .idle }
         if run.stopReason == nil,
-            let event = run.serviceFailures.lazy.compactMap({ [run] in outcome(of: $0, at: round.end, in: run) }).first
+            let event = run.comparison.services.serviceFailures(in: run).lazy.compactMap({ [run] in
+                outcome(of: $0, at: round.end, in: run)
+            }).first
         {
             return .record(event)
         }
@@ -126,16 +88,18 @@ struct WatchServices: BackgroundRule {
     private func outcome(
         of failure: ServiceAnswers.Failure,
         at answeredAt: Instant,
-        in run: RunStateMachine
+        in run: RunView
     ) -> RunEvent? {
-        guard answeredAt >= run.deadline(of: failure) else { return nil }
+        guard answeredAt >= run.comparison.services.deadline(of: failure, in: run) else { return nil }
         // A cordoned node that waits for a probe fails by its own deadline.
         let waiting = (run.currentWave?.nodes ?? []).filter(run.isVerifying).compactMap { run.nodes[$0] }
-        if failure.observation.node == nil, waiting.contains(where: { run.serviceBlocker(of: $0) != nil }) {
+        if failure.observation.node == nil,
+            waiting.contains(where: { run.comparison.services.serviceBlocker(of: $0, in: run) != nil })
+        {
             return nil
         }
         guard failure.hasData else { return .drifted(reason: failure.text) }
-        let latest = run.nodesOnTrial.max {
+        let latest = run.comparison.services.nodesOnTrial(in: run).max {
             run.nodes[$0]?.lastStepEnd ?? run.now < run.nodes[$1]?.lastStepEnd ?? run.now
         }
         if let node = failure.observation.node ?? latest {

@@ -6,25 +6,9 @@ package import Planning
 /// It does no I/O and has no clock. To resume a run, replay the journal through `apply`, then pass a new snapshot of
 /// the cluster.
 package struct RunStateMachine: Sendable {
-    /// Only events and new freezes change this, and the two actions whose outcome a crash can lose: a cordon and a step.
-    package private(set) var recorded: RecordedRun
-    var session = RunSession()
-    /// The live state of the cluster. Nil before the first snapshot, and while the watch on the cluster is down.
-    package internal(set) var cluster: WatchedClusterCache?
-    private(set) var now = Instant(milliseconds: 0)
+    package private(set) var run: RunView
 
-    /// From this size on, a run accepts short delays to save requests and CPU time.
-    package static let nodesOfLargeRun = 50
-
-    package init(_ spec: RunStateMachineConfiguration) { recorded = RecordedRun(spec) }
-
-    package var spec: RunStateMachineConfiguration { recorded.spec }
-    package var nodes: [String: NodeProgress] { recorded.nodes }
-    package var waveIndex: Int { recorded.waveIndex }
-    package var currentWave: Wave? { recorded.currentWave }
-    package var stopReason: LocalizableMessage? { recorded.stopReason }
-    package var isAborting: Bool { recorded.isAborting }
-    package var conclusion: RunFinalStatus? { recorded.conclusion }
+    package init(_ spec: RunStateMachineConfiguration) { run = RunView(spec) }
 
     package enum Input: Sendable {
         /// An event that has been written to the journal.
@@ -62,162 +46,90 @@ package struct RunStateMachine: Sendable {
     /// Applies an input, and returns the effects to perform next.
     package mutating func handle(_ input: Input, at instant: Instant) -> [RunEffect] {
         receive(input, at: instant)
-        let effects = nextEffects()
-        for case .cordon(let node) in effects { recorded.nodes[node]?.mayBeCordoned = true }
+        run.cacheNodeCounts()
+        let effects = RuleEvaluator.nextEffects(in: &run)
+        for case .cordon(let node) in effects { run.recordCordonRequest(of: node) }
         return effects
     }
 
     /// Adds freezes that the settings have got since the run began. Returns false if it knows them all.
     package mutating func add(_ freezes: [MaintenanceFreeze]) -> Bool {
-        let new = freezes.filter { !spec.windows.freezes.contains($0) }
-        recorded.spec.windows.freezes += new
+        let new = freezes.filter { !run.spec.windows.freezes.contains($0) }
+        run.add(new)
         return !new.isEmpty
     }
 
-    /// Updates the state for one event. Replaying a journal calls this method for each of its events.
-    package mutating func apply(_ event: RunEvent, at instant: Instant) {
-        recorded.apply(event, at: instant)
-        updateSession(after: event, at: instant)
-    }
-
-    /// Starts a pause before the next validation, four times as long as the last validation took. Without it, a large
-    /// cluster would keep the CPU busy all the time.
-    ///
-    /// A validation also waits for the API and for etcd, which costs no CPU. So the cluster's size limits the pause.
-    mutating func startValidationCooldown() {
-        let limit = Duration.milliseconds(2) * (cluster?.nodes.count ?? 0)
-        session.validationCooldownEnd = now + min(now.since(session.validationRequestedAt) * 4, limit)
-    }
+    package mutating func apply(_ event: RunEvent, at instant: Instant) { run.apply(event, at: instant) }
 
     /// Updates the state for an input, but does not compute the next actions. Use this method if more inputs are
     /// already waiting.
     package mutating func receive(_ input: Input, at instant: Instant) {
-        now = max(now, instant)
+        run.advance(to: instant)
         switch input {
         case .recorded(let event): apply(event, at: instant)
         case .validationFailed(let wave, let reason):
-            session.inFlight.remove { $0 == .validateWave(wave: wave) }
-            session.validationFailure = reason
-            session.nextValidationAt = now + .seconds(2)
-            startValidationCooldown()
+            run.session.inFlight.remove(.validateWave(wave: wave))
+            run.session.waveStart.recordFailure(reason, in: run)
         case .noEarlyStart:
-            backOffEarlyStarts()
-            startValidationCooldown()
-        case .stepStarted(let node): recorded.nodes[node]?.stepBegan = true
-        case .attemptFailed(let effect, let attempt): track(attempt, of: effect)
-        case .scriptEnded(let task): session.tasksWithoutScript.insert(task)
-        case .taskPrepared: forgetAnswersOfWaveGates()
-        case .baselinePlanned(let nodes): session.nodesToMeasure = nodes
-        case .nodeMeasured(let node): session.nodesToMeasure.removeAll { $0 == node }
-        case .probePodCreated(let node, let pod): session.probePods[node] = pod
-        case .servicesObserved(let answers, let start): track(answers, askedAt: start)
-        case .podsChecked(let answers): track(answers)
-        case .dropped(let effect):
-            session.inFlight.remove(effect)
-            session.checks[effect] = nil
-        case .observed(let snapshot):
-            session.lastKnownReplicas.extendDeadlines(by: session.watchGaps.end(at: now))
-            applySnapshot(snapshot)
-            rememberControlPlane(of: snapshot)
-            session.blockingLimits = [:]
-            session.earlyStartSearchPausedUntil = now
-            trackReturnedPods()
-            watchReturned()
-            trackAllPods()
-            trackConfirmedCordons()
-            checkCordonOwners()
-        case .clusterChanged(let change):
-            invalidateBlockingLimits(after: change)
-            trackPods(before: change)
-            if applyChange(change) { session.earlyStartSearchPausedUntil = now }
-            if case .node(let node) = change {
-                trackNotReadyTime(of: node.name)
-                watchCordon(node.name)
-            }
-            if case .nodeGone(let node) = change { trackNotReadyTime(of: node) }
-            if case .pod(let pod) = change, let node = pod.node {
-                trackReturnedPods(on: node)
-                if pod.isHealthy { shortenEarlyStartDelay() }
-            }
+            run.session.inFlight.remove(where: \.isEarlyStartProof)
+            run.session.earlyStarts.backOff(at: run.now)
+            run.session.waveStart.startCooldown(in: run)
+        case .stepStarted(let node): run.recordStepStart(on: node)
+        case .attemptFailed(let effect, let attempt):
+            // A step makes the first attempt for its permission by itself.
+            if case .recheckPermission = effect { run.session.inFlight.insert(effect) }
+            // Another event can have ended the check while this attempt ran.
+            if run.session.inFlight.contains(effect) { run.session.checks.track(attempt, of: effect, at: run.now) }
+        case .scriptEnded(let task): run.session.tasksWithoutScript.insert(task)
+        case .taskPrepared: run.session.gates.forgetAnswersOfWaveGates()
+        case .baselinePlanned(let nodes): run.comparison.baseline.plan(nodes)
+        case .nodeMeasured(let node): run.comparison.baseline.recordMeasurement(of: node)
+        case .probePodCreated(let node, let pod): run.comparison.probePods[node] = pod
+        case .servicesObserved(let answers, let start): run.comparison.services.track(answers, askedAt: start, in: run)
+        case .podsChecked(let answers): PodTracking.track(answers, in: &run)
+        case .dropped(let effect): run.session.drop(effect)
+        case .observed(let snapshot): observe(snapshot)
+        case .clusterChanged(let change): observe(change)
         case .watchLost(let since):
-            session.watchGaps.begin(at: min(since, now))
-            dropCluster()
-        case .serverIsSlow: session.watchGaps.recordSlowServer(at: now)
+            run.session.watchGaps.begin(at: min(since, run.now))
+            ClusterCacheUpdates.dropCluster(in: &run)
+        case .serverIsSlow: run.session.watchGaps.recordSlowServer(at: run.now)
         case .tick: break
         }
-        let clock = wallTime
-        cluster?.updateAvailability(until: clock)
-        expireLostPods()
+        let clock = run.wallTime
+        run.cluster?.updateAvailability(until: clock)
+        ClusterCacheUpdates.expireLostPods(in: &run)
     }
 
-    /// The wall-clock time, which the cluster and the users use. The run's internal clock (`now`) never goes backwards,
-    /// so it might be ahead of the wall clock.
-    var wallTime: Instant { now + (.zero - spec.windows.clockOffset) }
-
-    /// The next time, on the run's internal clock, when a pod has been Ready for its `minReadySeconds`.
-    var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
-
-    package var serverSlowSince: Instant? { session.watchGaps.slowSince(at: now) }
-    package var isServerSlow: Bool { serverSlowSince != nil }
-
-    /// When a timeout ends, without the time in which the watch was down or the API server was slow.
-    package func deadline(for limit: Duration, since start: Instant) -> Instant {
-        session.watchGaps.deadline(for: limit, since: start)
-    }
-
-    /// The task that is running now.
-    package var runningTask: BetweenWavesTask? {
-        for effect in session.inFlight.globalEffects {
-            switch effect {
-            case .runTask(let task), .awaitScript(let task): return task
-            default: continue
-            }
+    private mutating func observe(_ snapshot: Cluster) {
+        run.session.lastKnownReplicas.extendDeadlines(by: run.session.watchGaps.end(at: run.now))
+        ClusterCacheUpdates.applySnapshot(snapshot, in: &run)
+        if run.spec.startsWithOneNode {
+            run.session.liveControlPlaneNodes = Set(run.nodes.keys.filter(snapshot.controlPlane.contains))
         }
-        return nil
+        run.session.earlyStarts.forgetBlockingLimits()
+        run.session.earlyStarts.resumeSearch(at: run.now)
+        for node in run.currentWave?.nodes ?? [] { run.session.stayingPods.track(on: node, run.recorded, run.cluster) }
+        run.comparison.returnedNodes.trackNotReadyTimes(of: run.nodes.keys, in: run)
+        PodTracking.trackAllPods(in: &run)
+        for node in run.nodes.keys { run.session.cordons.confirm(node, run.recorded, run.cluster) }
+        run.session.cordons.checkCordonOwners(in: run)
     }
 
-    package func runningTask(named name: String) -> BetweenWavesTask? {
-        runningTask.flatMap { $0.name == name ? $0 : nil }
+    private mutating func observe(_ change: ClusterChange) {
+        run.session.earlyStarts.invalidateBlockingLimits(after: change, run.cluster)
+        PodTracking.trackPods(before: change, in: &run)
+        if ClusterCacheUpdates.applyChange(change, in: &run) { run.session.earlyStarts.resumeSearch(at: run.now) }
+        switch change {
+        case .node(let node):
+            run.comparison.returnedNodes.trackNotReadyTimes(of: [node.name], in: run)
+            run.session.cordons.confirm(node.name, run.recorded, run.cluster)
+        case .nodeGone(let node): run.comparison.returnedNodes.trackNotReadyTimes(of: [node], in: run)
+        case .pod(let pod):
+            guard let node = pod.node else { return }
+            run.session.stayingPods.track(on: node, run.recorded, run.cluster)
+            if pod.isHealthy { run.session.earlyStarts.checkAgain(by: run.now + run.spec.earlyStartInterval) }
+        default: break
+        }
     }
-
-    /// Returns the counts of all nodes by state, from the cache if possible.
-    package mutating func nodeCounts() -> NodeProgressCounts {
-        if let cachedCounts = session.cachedCounts { return cachedCounts }
-        let fresh = NodeProgressCounts(
-            unrecovered: (currentWave?.nodes ?? []).filter { nodes[$0]?.phase != .recovered },
-            leftForUser: nodes.filter { $0.value.phase == .failed || $0.value.isSkippedAndCordoned }.keys.sorted(),
-            unavailable: nodes.values.count { $0.isCordoned || $0.phase == .admitted },
-            done: nodes.values.count { [.returned, .recovered, .skipped].contains($0.phase) },
-            skipped: nodes.values.count { $0.phase == .skipped }
-        )
-        session.cachedCounts = fresh
-        return fresh
-    }
-
-    mutating func invalidateCounts() {
-        session.cachedCounts = nil
-        session.earlyStartSearchPausedUntil = now
-    }
-
-    /// The deadline for the current wave to pass its validation against the live cluster. Nil if no wave waits for its
-    /// validation.
-    package var validationDeadline: Instant? {
-        recorded.isAdmitted
-            ? nil : session.waitingSince.map { session.watchGaps.deadline(for: spec.timeouts.recover, since: $0) }
-    }
-}
-
-/// A summary of all nodes of a run. It is cached until a node makes progress, so that a decision in a large run does
-/// not scan all nodes.
-package struct NodeProgressCounts: Sendable {
-    /// The nodes of the current wave that have not recovered yet. A node has recovered when it is maintained and its
-    /// workloads are healthy again.
-    package var unrecovered: [String]
-    /// The nodes of all waves that have failed, or that a skip has left cordoned.
-    package var leftForUser: [String]
-    /// The number of nodes that are cordoned, or about to be.
-    package var unavailable: Int
-    /// The number of nodes that are finished or skipped.
-    package var done: Int
-    package var skipped: Int
 }

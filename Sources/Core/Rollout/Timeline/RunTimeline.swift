@@ -11,7 +11,7 @@ package struct RunTimeline: Sendable {
     /// True if a process holds the run's lock or Lease.
     package var hasProcess: Bool
     package private(set) var events: [TimestampedRunEvent] = []
-    package private(set) var stateMachine: RunStateMachine
+    package private(set) var view: RunView
     package private(set) var processes: RunProcessLog
     package private(set) var waves = WaveLog()
     package private(set) var evictions: EvictionLog
@@ -35,7 +35,7 @@ package struct RunTimeline: Sendable {
         signsOfLife: [Instant] = []
     ) {
         (self.record, self.plan, self.hasProcess) = (record, plan, hasProcess)
-        stateMachine = RunStateMachine(replaying: plan)
+        view = RunView(replaying: plan)
         processes = RunProcessLog(
             start: min(record.startedAt, events.first?.at ?? record.startedAt),
             signsOfLife: signsOfLife
@@ -46,7 +46,7 @@ package struct RunTimeline: Sendable {
         for entry in events { add(entry) }
     }
 
-    package var recorded: RecordedRun { stateMachine.recorded }
+    package var recorded: RecordedRun { view.recorded }
 
     // MARK: Reading
 
@@ -56,7 +56,7 @@ package struct RunTimeline: Sendable {
         let before = event.node.flatMap { recorded.nodes[$0] }.map { ($0.phase, $0.failure?.phase) }
         processes.apply(event, at: instant, isConcluded: recorded.conclusion != nil)
         events.append(entry)
-        stateMachine.apply(event, at: instant)
+        view.apply(event, at: instant)
         // A killed process cannot record its end.
         if beginsProcess {
             interruptWork(at: previous, tasksAt: processes.pauseStarts.last ?? previous)
@@ -215,8 +215,8 @@ package struct RunTimeline: Sendable {
     }
 }
 
-extension RunStateMachine {
-    /// Creates a state machine that only replays events. The events also bring the names of the steps.
+extension RunView {
+    /// Creates a view for the replay of events. The events also bring the names of the steps.
     package init(replaying plan: Plan, undoableSteps: [String: Set<Int>] = [:]) {
         var spec = RunStateMachineConfiguration(
             waves: plan.waves,

@@ -39,7 +39,7 @@ extension RunExecutor {
     private static let maxOtherNodes = 50
 
     func recordBaseline() async throws -> [RunEvent] {
-        guard let cluster = stateMachine.cluster else { return [] }
+        guard let cluster = stateMachine.run.cluster else { return [] }
         guard let draft = baselineDraft else {
             await planBaseline(cluster)
             return []
@@ -49,26 +49,29 @@ extension RunExecutor {
 
     private func planBaseline(_ cluster: WatchedClusterCache) async {
         var seen: Set<String> = []
-        let planned = stateMachine.spec.waves.dropFirst(stateMachine.waveIndex).flatMap(\.nodes)
-            .filter { stateMachine.nodes[$0]?.phase == .pending && seen.insert($0).inserted }.compactMap(cluster.node)
+        let planned = stateMachine.run.spec.waves.dropFirst(stateMachine.run.waveIndex).flatMap(\.nodes)
+            .filter { stateMachine.run.nodes[$0]?.phase == .pending && seen.insert($0).inserted }.compactMap(
+                cluster.node
+            )
         // The pods of a workload are alike, so two of them stand for all.
         let moving = Dictionary(
             grouping: planned.flatMap { cluster.pods(on: $0.name) }.filter(\.isEvictable),
             by: \.workload
         )
         .values.flatMap { $0.prefix(1) + $0.suffix(1) }
-        let firstWave = Set(stateMachine.currentWave?.nodes ?? [])
+        let firstWave = Set(stateMachine.run.currentWave?.nodes ?? [])
         func mightGetPods(_ node: Node) -> Bool {
             !firstWave.contains(node.name)
                 && moving.contains { $0.node != node.name && cluster.allowsSuccessor(of: $0, on: node) }
         }
         let others = cluster.nodes.filter {
-            $0.takesProbePod && !seen.contains($0.name) && !stateMachine.isBackInService($0.name)
+            $0.takesProbePod && !seen.contains($0.name) && !stateMachine.run.isBackInService($0.name)
         }
         .sorted { cluster.pods(on: $0.name).count < cluster.pods(on: $1.name).count }
         var receivers: [Node] = []
         for node in others where receivers.count < Self.maxOtherNodes && mightGetPods(node) { receivers.append(node) }
-        let sources = stateMachine.spec.returnsNodes ? await chooseSources(among: planned, orElse: others, cluster) : []
+        let sources =
+            stateMachine.run.spec.returnsNodes ? await chooseSources(among: planned, orElse: others, cluster) : []
         let own = planned.filter { $0.takesProbePod && (!sources.isEmpty || mightGetPods($0)) }
         let work = own.enumerated().map { ($1, sources.rotated(by: $0)) } + receivers.map { ($0, []) }
         let nodes = work.map { node, sources in
@@ -102,12 +105,12 @@ extension RunExecutor {
         }
         let measured = results.filter(\.isPlanned)
         var baseline = merged(measured, reach: draft.reach)
-        baseline.pods = stateMachine.podBaseline(in: cluster)
-        if stateMachine.spec.returnsNodes {
-            let services = try await workingServices().union(stateMachine.recorded.baseline?.services ?? [])
+        baseline.pods = PodBaseline.podBaseline(in: cluster, stateMachine.run)
+        if stateMachine.run.spec.returnsNodes {
+            let services = try await workingServices().union(stateMachine.run.recorded.baseline?.services ?? [])
             baseline.services = services.isEmpty ? nil : services.sorted { ($0.name, $0.source) < ($1.name, $1.source) }
         }
-        if stateMachine.spec.returnsNodes, draft.hasPlannedNodes {
+        if stateMachine.run.spec.returnsNodes, draft.hasPlannedNodes {
             try await reportGaps(of: baseline, measured, hasSources: draft.hasSources)
         }
         baselineDraft = nil
@@ -118,7 +121,7 @@ extension RunExecutor {
     func skip(_ check: SkippedCheck, on node: String? = nil, because reason: LocalizableMessage) async throws {
         // The end of a run cancels the checks in progress. Their missing answers say nothing about the cluster.
         try Task.checkCancellation()
-        if stateMachine.recorded.skippedChecks[check]?.contains(node) == true { return }
+        if stateMachine.run.recorded.skippedChecks[check]?.contains(node) == true { return }
         try await recordEvent(.checkSkipped(check: check, reason: reason, node: node))
     }
 
@@ -167,7 +170,7 @@ extension RunExecutor {
             case .refused(let reason): result.start = .unavailable(reason: LocalizableMessage(reason))
             case .created: result.start = .passed
             }
-        } catch let attempt as FailedAttempt where stateMachine.attempts(of: effect)?.isLast == true {
+        } catch let attempt as FailedAttempt where stateMachine.run.attempts(of: effect)?.isLast == true {
             result.start = .failed(reason: attempt.reason)
         }
     }
@@ -175,8 +178,8 @@ extension RunExecutor {
     /// The first source tries all pods. Each other source tries a workload once, unless the first has failed.
     private func measurePods(_ result: inout Measurement) async {
         let node = result.node.name
-        guard let connections, stateMachine.stopReason == nil else { return }
-        let pods = stateMachine.cluster?.pods(on: node).filter { $0.isHealthy && !$0.isBatch && !$0.isMirror } ?? []
+        guard let connections, stateMachine.run.stopReason == nil else { return }
+        let pods = stateMachine.run.cluster?.pods(on: node).filter { $0.isHealthy && !$0.isBatch && !$0.isMirror } ?? []
         var (openPorts, complete) = ([PodID: Set<Int>](), Set<PodID>())
         for source in result.sources where source.name != node {
             let due = pods.filter { pod in
@@ -203,7 +206,7 @@ extension RunExecutor {
 
     /// A resumed run keeps what an earlier process has recorded.
     private func merged(_ results: [Measurement], reach: [WorkloadID: [String: Bool]]) -> RunBaseline {
-        var baseline = stateMachine.recorded.baseline ?? RunBaseline()
+        var baseline = stateMachine.run.recorded.baseline ?? RunBaseline()
         let ports = Dictionary(results.flatMap(\.pods).map { ($0.workload, $0.ports) }) { $0.intersection($1) }
         var limited = baseline.limitedSources ?? [:]
         for (workload, answers) in reach where answers.values.contains(false) && ports[workload]?.isEmpty == false {

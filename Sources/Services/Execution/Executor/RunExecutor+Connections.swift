@@ -9,36 +9,36 @@ extension RunExecutor {
 
     /// The nodes that can open connections now, those without maintenance first.
     func sources(except node: String?) -> [Node] {
-        let all = (stateMachine.recorded.baseline?.sources ?? []).compactMap { stateMachine.cluster?.node($0) }
+        let all = (stateMachine.run.recorded.baseline?.sources ?? []).compactMap { stateMachine.run.cluster?.node($0) }
             .filter { $0.ready && $0.name != node }
         return all.filter {
-            stateMachine.nodes[$0.name]?.isUntouched != false && !stateMachine.isBackInService($0.name)
+            stateMachine.run.nodes[$0.name]?.isUntouched != false && !stateMachine.run.isBackInService($0.name)
         }
-            + all.filter { stateMachine.isBackInService($0.name) }
+            + all.filter { stateMachine.run.isBackInService($0.name) }
     }
 
     /// The sources that have reached the pod's workload before. A NetworkPolicy might keep the others out.
     private func sources(for pod: Pod, except node: String) -> [Node] {
-        let limited = pod.workload.flatMap { stateMachine.recorded.baseline?.limitedSources?[$0] }
+        let limited = pod.workload.flatMap { stateMachine.run.recorded.baseline?.limitedSources?[$0] }
         return sources(except: node).filter { limited?.contains($0.name) ?? true }
     }
 
     func reach(_ pods: [PodID], on node: String) async throws -> [RunEvent] {
-        _ = try await connect(to: pods.compactMap { stateMachine.cluster?.pod($0) }, on: node)
+        _ = try await connect(to: pods.compactMap { stateMachine.run.cluster?.pod($0) }, on: node)
         return []
     }
 
     /// Connects to the pods, and passes the results to the state machine and to the record of downtime.
     func connect(to pods: [Pod], on node: String) async throws -> [PodReachability] {
         guard let connections, !pods.isEmpty else { return [] }
-        let (start, required) = (time.now, stateMachine.recorded.baseline?.workloads ?? [:])
+        let (start, required) = (time.now, stateMachine.run.recorded.baseline?.workloads ?? [:])
         var answers: [PodID: [ConnectionChecker.PortAnswer]] = [:]
         let groups = Dictionary(grouping: pods) { sources(for: $0, except: node) }
         for (sources, pods) in groups.sorted(by: { $0.value[0].id < $1.value[0].id }) {
             answers.merge(await connections.connect(to: pods, on: node, required: required, from: sources)) { $1 }
         }
         var results: [PodReachability] = []
-        for pod in pods where stateMachine.cluster?.pod(pod.id).map({ $0.isHealthy && $0.uid == pod.uid }) == true {
+        for pod in pods where stateMachine.run.cluster?.pod(pod.id).map({ $0.isHealthy && $0.uid == pod.uid }) == true {
             results.append(PodReachability(of: pod, try await judge(answers[pod.id], of: pod, on: node)))
         }
         // The results of a cancelled check are dropped, because a failed connection counts only after a second node
@@ -46,7 +46,8 @@ extension RunExecutor {
         try Task.checkCancellation()
         for result in results {
             // A new pod that is not reached has never served, so its time as a Ready pod does not end an outage.
-            let readyAt = stateMachine.podsToReach.first { $0.isNew && $0.pod.uid == result.uid }?.since
+            let readyAt = FailingPods.podsToReach(in: stateMachine.run).first { $0.isNew && $0.pod.uid == result.uid }?
+                .since
             let since = readyAt.map { $0 + .seconds(-1) } ?? start
             try await recordSamples(healthSampler.samples(after: result, since: since))
         }
@@ -63,7 +64,8 @@ extension RunExecutor {
             let noData = PodReachability.Result.noData(reason: "no connection to it could be tried")
             guard sources(for: pod, except: node).isEmpty else { return noData }
             // All its sources are in maintenance. A pod that has an answer already keeps it.
-            guard let waiting = stateMachine.podsToReach.first(where: { $0.pod.uid == pod.uid }) else {
+            guard let waiting = FailingPods.podsToReach(in: stateMachine.run).first(where: { $0.pod.uid == pod.uid })
+            else {
                 return .unknown
             }
             guard waiting.isNew else { return noData }
@@ -86,18 +88,19 @@ extension RunExecutor {
     /// A NetworkPolicy that is newer than the baseline blocks the workload's other pods too.
     private func unreachableSibling(of pod: Pod, besides node: String) async -> PodID? {
         guard let connections, !podsWithReachedSibling.contains(pod.uid) else { return nil }
-        let sibling = stateMachine.cluster?.snapshot.pods.first { other in
+        let sibling = stateMachine.run.cluster?.snapshot.pods.first { other in
             other.workload == pod.workload && other.isHealthy && other.node != node
-                && other.node.flatMap { stateMachine.nodes[$0]?.isUntouched } != false
+                && other.node.flatMap { stateMachine.run.nodes[$0]?.isUntouched } != false
         }
         guard let sibling, let home = sibling.node else { return nil }
         let (required, sources) = (
-            stateMachine.recorded.baseline?.workloads, sources(for: sibling, except: home).filter { $0.name != node }
+            stateMachine.run.recorded.baseline?.workloads,
+            sources(for: sibling, except: home).filter { $0.name != node }
         )
         let answers =
             await connections.connect(to: [sibling], on: home, required: required, from: sources)[sibling.id] ?? []
         if answers.contains(where: { $0.answer.result != .open }),
-            stateMachine.cluster?.pod(sibling.id)?.isHealthy == true
+            stateMachine.run.cluster?.pod(sibling.id)?.isHealthy == true
         {
             return sibling.id
         }

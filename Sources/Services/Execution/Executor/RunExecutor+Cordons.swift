@@ -8,8 +8,8 @@ import Support
 /// Takes nodes out of service, and returns them.
 extension RunExecutor {
     func cordon(_ node: String) async throws -> [RunEvent] {
-        let wasOut = stateMachine.nodes[node]?.isCordoned == true
-        if !wasOut, stateMachine.nodes[node]?.hasFailedInService != true,
+        let wasOut = stateMachine.run.nodes[node]?.isCordoned == true
+        if !wasOut, stateMachine.run.nodes[node]?.hasFailedInService != true,
             let reason = try await machineSkipReason(for: node)
         {
             return [.skipped(node: node, because: reason)]
@@ -17,7 +17,7 @@ extension RunExecutor {
         if !wasOut { try await recordNodeBaseline(of: node) }
         do {
             let outcome =
-                stateMachine.spec.returnsNodes
+                stateMachine.run.spec.returnsNodes
                 ? try await control.cordonAndDisableScaleDown(node: node, owner: setup.run.id)
                 : try await control.cordon(node: node, owner: setup.run.id)
             switch outcome {
@@ -25,10 +25,10 @@ extension RunExecutor {
                 report(.notice("\(node) was uncordoned during its drain: it is cordoned again"))
                 return [.foundUncordoned(node: node), .cordoned(node: node)]
             case .cordoned, .alreadyOurs:
-                if let wait = stateMachine.jobWaitMessage(on: node) { report(.notice(wait)) }
+                if let wait = EvictionLimits.jobWaitMessage(on: node, in: stateMachine.run) { report(.notice(wait)) }
                 return [.cordoned(node: node)]
             case .gone: return [.skipped(node: node, because: .gone)]
-            case .cordonedByOther(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
+            case .cordonedByOther(let owner) where stateMachine.run.acceptsCordon(of: node, by: owner):
                 return [.cordoned(node: node)]
             case .cordonedByOther(let owner): return [.skipped(node: node, because: .cordoned(by: owner))]
             }
@@ -61,17 +61,17 @@ extension RunExecutor {
             switch try await control.uncordon(node: node, owner: setup.run.id) {
             case .uncordoned:
                 if let job = setup.jobs[node] { await shell.disconnect(job.target) }
-                if stateMachine.nodes.count >= RunStateMachine.nodesOfLargeRun,
-                    let done = stateMachine.cluster?.node(node)
+                if stateMachine.run.nodes.count >= RunView.nodesOfLargeRun,
+                    let done = stateMachine.run.cluster?.node(node)
                 {
                     await connections?.disconnect(done)
                 }
                 return [.uncordoned(node: node)]
             case .nothingToDo: return [.foundUncordoned(node: node), .uncordoned(node: node)]
-            case .cordonedByOther(let owner) where stateMachine.acceptsCordon(of: node, by: owner):
+            case .cordonedByOther(let owner) where stateMachine.run.acceptsCordon(of: node, by: owner):
                 return [.leftCordoned(node: node, reason: "as before, by \(NodeSkipReason.name(ofOwner: owner))")]
             case .cordonedByOther(let owner)
-            where !stateMachine.isAborting && stateMachine.nodes[node]?.isSafeToUncordon == true:
+            where !stateMachine.run.isAborting && stateMachine.run.nodes[node]?.isSafeToUncordon == true:
                 return [.skipped(node: node, because: .cordoned(by: owner))]
             case .cordonedByOther(let owner):
                 reason = "is cordoned by \(NodeSkipReason.name(ofOwner: owner)) now and is left as it is"
@@ -79,7 +79,7 @@ extension RunExecutor {
         } catch ClusterAPIError.denied(let message) {
             reason = "may not be uncordoned: \(message)"
         }
-        if stateMachine.isAborting { return [.leftCordoned(node: node, reason: reason)] }
+        if stateMachine.run.isAborting { return [.leftCordoned(node: node, reason: reason)] }
         return [.nodeFailed(node: node, phase: .returning, reason: reason)]
     }
 }

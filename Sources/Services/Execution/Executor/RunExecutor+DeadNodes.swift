@@ -16,7 +16,8 @@ extension RunExecutor {
                 try await recordEvent(.etcdMemberRemoved(node: node, member: member))
             }
             let evacuation = PoweredOffNodePodCleanup(of: node, owner: setup.run.id, control: deadNodes, time: time)
-            guard let pods = try await evacuation.run(while: { stateMachine.isEvacuating(node) }) else { return [] }
+            guard let pods = try await evacuation.run(while: { DeadNodes.isEvacuating(node, in: stateMachine.run) })
+            else { return [] }
             return pods.map { .podGone(node: node, pod: $0.id, uid: $0.uid) } + [.evacuated(node: node)]
         } catch ClusterAPIError.unexpected(let reason) {
             return [.nodeFailed(node: node, phase: .draining, reason: LocalizableMessage(reason))]
@@ -26,7 +27,7 @@ extension RunExecutor {
     /// Cleans up after an Evenkeel process that crashed while removing the pods of a powered-off node.
     func removeLeftoverOutOfServiceTaints() async throws {
         guard let deadNodes else { return }
-        for (node, progress) in stateMachine.nodes where progress.isPoweredOff {
+        for (node, progress) in stateMachine.run.nodes where progress.isPoweredOff {
             try await deadNodes.unmarkOutOfService(node, owner: setup.run.id)
         }
     }

@@ -41,7 +41,7 @@ extension RunExecutor {
     /// - Returns: a halt, if a user has stopped the wait.
     func checkEarlierScript(of task: BetweenWavesTask) async throws -> [RunEvent] {
         var script = EarlierScript.ended
-        let (job, step) = (job(for: task), stateMachine.recorded.progress(of: task).stepsDone)
+        let (job, step) = (job(for: task), stateMachine.run.recorded.progress(of: task).stepsDone)
         if let job { script = try await earlierScript(of: job, step: step, terminate: !shouldRunSteps(on: task.name)) }
         guard case .running = script, let reason = script.text else {
             // A machine that does not answer must not keep a user from giving its task up.
@@ -50,7 +50,7 @@ extension RunExecutor {
             return []
         }
         if stop.count > 0 { return [.halted(reason: "\(task.title): \(reason)")] }
-        if stateMachine.attempts(of: .awaitScript(task: task)) == nil {
+        if stateMachine.run.attempts(of: .awaitScript(task: task)) == nil {
             report(.notice("\(task.title): \(reason); Evenkeel waits for its end"))
         }
         let timeout = (job?.steps.map(\.timeout).max() ?? .zero) + RemoteScriptRenderer.killDelay

@@ -9,7 +9,7 @@ extension RunExecutor {
     func validateEarlyStarts(_ nodes: [String]) async throws -> [RunEvent] {
         let candidates = await nodesWithImagesInPlace(among: nodes)
         await refreshServerVersion()
-        guard let cluster = stateMachine.cluster else { return [] }
+        guard let cluster = stateMachine.run.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {
             .startedEarly(node: $0.node, healthy: health(around: $0, in: cluster))
         }
@@ -19,14 +19,14 @@ extension RunExecutor {
     ///
     /// - Returns: the journal event with the new waves, or nil if reordering is not possible.
     func startOtherNodes(insteadOf wave: Wave, _ reason: LocalizableMessage) async throws -> [RunEvent]? {
-        let candidates = stateMachine.alternativeNodes(for: wave)
-        guard !candidates.isEmpty, let cluster = stateMachine.cluster else { return nil }
+        let candidates = WaveReordering.alternativeNodes(for: wave, in: stateMachine.run)
+        guard !candidates.isEmpty, let cluster = stateMachine.run.cluster else { return nil }
         let nodes = try await safeEarlyStarts(among: candidates, in: cluster).map(\.node)
         if nodes.isEmpty || Set(nodes) == Set(wave.nodes) { return nil }
         return [
-            stateMachine.recorded.replanEvent(
+            stateMachine.run.recorded.replanEvent(
                 reason: "wave \(wave.number) cannot start yet, so \(Self.list(nodes)) can go first: \(reason)",
-                waves: stateMachine.waves(beginningWith: nodes)
+                waves: WaveReordering.waves(beginningWith: nodes, in: stateMachine.run)
             )
         ]
     }
@@ -37,16 +37,17 @@ extension RunExecutor {
     ) async throws -> [NodeDrainableAheadOfSchedule] {
         let unhealthy = try await ownerHealthProblems(on: candidates, in: cluster.snapshot)
         func nodes(_ phases: Set<NodePhase>) -> [String] {
-            stateMachine.nodes.filter { phases.contains($0.value.phase) }.map(\.key).sorted()
+            stateMachine.run.nodes.filter { phases.contains($0.value.phase) }.map(\.key).sorted()
         }
-        let out = stateMachine.nodes.filter { $0.value.isCordoned || $0.value.phase == .admitted }.map(\.key).sorted()
+        let out = stateMachine.run.nodes.filter { $0.value.isCordoned || $0.value.phase == .admitted }.map(\.key)
+            .sorted()
         let request = DrainAheadOfScheduleCandidates(
-            candidates: candidates.filter { stateMachine.nodes[$0]?.phase == .pending && unhealthy[$0] == nil },
+            candidates: candidates.filter { stateMachine.run.nodes[$0]?.phase == .pending && unhealthy[$0] == nil },
             cordoned: out,
             draining: nodes([.admitted, .draining]),
-            version: stateMachine.currentWave?.version,
-            remaining: stateMachine.spec.waves[stateMachine.waveIndex...].flatMap(\.nodes).filter {
-                stateMachine.nodes[$0]?.phase == .pending
+            version: stateMachine.run.currentWave?.version,
+            remaining: stateMachine.run.spec.waves[stateMachine.run.waveIndex...].flatMap(\.nodes).filter {
+                stateMachine.run.nodes[$0]?.phase == .pending
             },
             finishedNodes: Set(nodes([.returned, .recovered]))
         )

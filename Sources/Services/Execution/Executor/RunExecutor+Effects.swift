@@ -36,7 +36,9 @@ extension RunExecutor {
         case .deleteNode(let node): try await delete(node)
         case .steer(let nodes, let mark, let unmark): try await updateTaints(nodes, addTo: mark, removeFrom: unmark)
         case .rebalance(let mayMove):
-            await inBackground { [stateMachine] in [stateMachine.nextRelocation(mayMove: mayMove)].compactMap(\.self) }
+            await inBackground { [stateMachine] in
+                [Rebalancing.nextRelocation(mayMove: mayMove, in: stateMachine.run)].compactMap(\.self)
+            }
         case .runTask(let task): try await run(task)
         case .awaitScript(let task): try await checkEarlierScript(of: task)
         case .record, .wake, .conclude, .recheckPermission: []

@@ -30,11 +30,11 @@ extension RunExecutor {
     }
 
     private func consequences(of error: ClusterAPIError, for effect: RunEffect) -> [RunEvent] {
-        if stateMachine.stopReason == nil { return [.drifted(reason: "\(error)")] }
+        if stateMachine.run.stopReason == nil { return [.drifted(reason: "\(error)")] }
         // The run is already stopping, so record the failed taint update (`.steer`) and do not retry it.
         if case .steer(let nodes, _, _) = effect { return [.steered(nodes: nodes, failure: "\(error)")] }
-        guard let node = effect.node, let progress = stateMachine.nodes[node] else { return [] }
-        if stateMachine.isAborting { return [.leftCordoned(node: node, reason: "\(error)")] }
+        guard let node = effect.node, let progress = stateMachine.run.nodes[node] else { return [] }
+        if stateMachine.run.isAborting { return [.leftCordoned(node: node, reason: "\(error)")] }
         // An eviction for rebalancing is no part of the node's maintenance.
         if progress.phase == .recovered { return [] }
         // After a failure in the phase `returning`, the run makes no further attempt to give the node back.
@@ -51,6 +51,6 @@ extension RunExecutor {
 
     /// Stops the run because the Lease cannot be renewed. Without the Lease, the run must not change the cluster.
     func stop(because error: ClusterAPIError) {
-        if stateMachine.stopReason == nil { enqueue(.outcome([.drifted(reason: "\(error)")], of: nil)) }
+        if stateMachine.run.stopReason == nil { enqueue(.outcome([.drifted(reason: "\(error)")], of: nil)) }
     }
 }

@@ -67,7 +67,7 @@ extension RunExecutor {
             return refusal(of: pod, uid, on: node, "its budget has not been counted", after: pause)
         case .overloaded(let pause):
             return refusal(of: pod, uid, on: node, "the API server is overloaded", after: pause)
-        case .impossible(let message) where stateMachine.isRelocating(uid):
+        case .impossible(let message) where stateMachine.run.isRelocating(uid):
             return refusal(of: pod, uid, on: node, LocalizableMessage(message), after: .zero)
         case .impossible(let message):
             return [.nodeFailed(node: node, phase: .draining, reason: "\(pod) can never be evicted: \(message)")]
@@ -81,6 +81,6 @@ extension RunExecutor {
     }
 
     private func refusalDuration(of uid: String, on node: String) -> Duration {
-        stateMachine.nodes[node]?.refusedSince[uid].map { time.now.since($0) } ?? .zero
+        stateMachine.run.nodes[node]?.refusedSince[uid].map { time.now.since($0) } ?? .zero
     }
 }

@@ -13,8 +13,8 @@ extension RunExecutor {
     func finalize(_ event: RunEvent) async throws -> RunEvent {
         switch event {
         case .retired(let node): return try await prepareForRemoval(node)
-        case .leftCordoned(let node, let reason) where stateMachine.isAborting:
-            guard let progress = stateMachine.nodes[node], progress.stepBegan, let job = setup.jobs[node],
+        case .leftCordoned(let node, let reason) where stateMachine.run.isAborting:
+            guard let progress = stateMachine.run.nodes[node], progress.stepBegan, let job = setup.jobs[node],
                 let note = try await earlierScript(of: job, step: progress.stepsDone, terminate: false).text
             else { return event }
             return .leftCordoned(node: node, reason: "\(reason), and \(note)")
@@ -22,9 +22,10 @@ extension RunExecutor {
             let cause = try await recordFailingPod(on: node) ?? reason
             let text = phase == .verifying ? await addingSuspects(to: cause, on: node) : cause
             return .nodeFailed(node: node, phase: phase, reason: text)
-        case .taskFailed(let task, let reason) where stateMachine.recorded.machinesToCompare.contains(task.name):
+        case .taskFailed(let task, let reason) where stateMachine.run.recorded.machinesToCompare.contains(task.name):
             return .taskFailed(task: task, reason: await addingSuspects(to: reason, on: task.name))
-        case .firstNodeTested(let node, nil) where stateMachine.cluster?.snapshot.controlPlane.contains(node) == false:
+        case .firstNodeTested(let node, nil)
+        where stateMachine.run.cluster?.snapshot.controlPlane.contains(node) == false:
             try await skip(.realPod, on: node, because: "no pod that can be spared has moved to \(node)")
             return event
         case .halted:
@@ -40,7 +41,7 @@ extension RunExecutor {
 
     /// - Returns: a better reason for the node's failure, if only the kubelet's events tell why the pod fails.
     private func recordFailingPod(on node: String) async throws -> LocalizableMessage? {
-        guard let (pod, workloads) = stateMachine.failingPod(on: node) else { return nil }
+        guard let (pod, workloads) = FailingPods.failingPod(on: node, in: stateMachine.run) else { return nil }
         try await recordEvent(.podFailed(node: node, pod: pod.id, workloads: workloads))
         guard !pod.ready, pod.startProblem == nil, pod.lastExitReason == nil,
             let warning = await tryOrLog({ try await checks.probePods?.kubeletWarning(about: pod.id, uid: pod.uid) })
@@ -91,7 +92,7 @@ extension RunExecutor {
     ///
     /// - Returns: false if the user pressed Ctrl-C first.
     private func waitForReturnsOrStop() async throws -> Bool {
-        let count = stateMachine.recorded.stopsAfterCurrentStep ? 0 : stop.count
+        let count = stateMachine.run.recorded.stopsAfterCurrentStep ? 0 : stop.count
         return try await withThrowingTaskGroup(of: Bool.self) { group in
             group.addTask { [control] in
                 try await control.waitForReturningNodes()

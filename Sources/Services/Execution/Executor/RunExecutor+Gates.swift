@@ -13,7 +13,7 @@ extension RunExecutor {
             if let problem = try await ownerHealthProblemAtEnd() { throw FailedAttempt(.pending, problem) }
             return [.gatePassed(gate: name, point: position)]
         }
-        let snapshot = stateMachine.cluster?.snapshot
+        let snapshot = stateMachine.run.cluster?.snapshot
         if let reason = try await gates.failureReason(of: gate, variables: variables(at: position), in: snapshot) {
             throw FailedAttempt(.pending, LocalizableMessage(reason), timeout: gate.timeout)
         }
@@ -27,7 +27,7 @@ extension RunExecutor {
         switch position {
         case .wave(let number): variables["WAVE"] = "\(number)"
         case .node(let node): variables["NODE"] = node
-        case .task: variables["WAVE"] = "\(stateMachine.recorded.waveNumbers.present)"
+        case .task: variables["WAVE"] = "\(stateMachine.run.recorded.waveNumbers.present)"
         case .start, .end: break
         }
         return variables

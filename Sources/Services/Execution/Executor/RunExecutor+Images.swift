@@ -15,15 +15,16 @@ extension RunExecutor {
     /// - Returns: nil if the images do not stand in the way. Otherwise the events that skip nodes, or no events while
     ///   pulls are under way.
     func awaitImages(ofWave number: Int) async throws -> [RunEvent]? {
-        guard let imagePulls = checks.images, let wave = stateMachine.recorded.waveToValidate, wave.number == number,
+        guard let imagePulls = checks.images, let wave = stateMachine.run.recorded.waveToValidate,
+            wave.number == number,
             var check = await imageCheck(imagePulls)
         else { return nil }
         let nodes = wave.nodes.filter {
-            stateMachine.nodes[$0].map { $0.phase == .pending && !$0.needsUncordon } ?? false
+            stateMachine.run.nodes[$0].map { $0.phase == .pending && !$0.needsUncordon } ?? false
         }
         (check.moment, check.isFinal) = (await imagePulls.beginWait(for: nodes, at: time.now), true)
         // The other half of the timeout is left for the wave's validation.
-        check.isOverdue = time.now > check.moment + stateMachine.spec.timeouts.recover / 2
+        check.isOverdue = time.now > check.moment + stateMachine.run.spec.timeouts.recover / 2
         var answers = await inBackground { [check] in check.answers(for: nodes) }
         if await imagePulls.add(answers.flatMap(\.answer.missingPulls), isUrgent: true) {
             try await time.sleep(until: time.now + Self.quickPullTime)
@@ -39,13 +40,13 @@ extension RunExecutor {
             return []
         }
         await imagePulls.endWait()
-        await pullAhead(forWaveAt: stateMachine.waveIndex + 1)
+        await pullAhead(forWaveAt: stateMachine.run.waveIndex + 1)
         return nil
     }
 
     /// Starts the pulls for the wave with this index, so that they run while the run waits for something else.
     func pullAhead(forWaveAt index: Int) async {
-        guard let imagePulls = checks.images, let nodes = stateMachine.spec.waves.dropFirst(index).first?.nodes,
+        guard let imagePulls = checks.images, let nodes = stateMachine.run.spec.waves.dropFirst(index).first?.nodes,
             let check = await imageCheck(imagePulls)
         else { return }
         let answers = await inBackground { check.answers(for: nodes) }
@@ -61,14 +62,14 @@ extension RunExecutor {
     }
 
     private func imageCheck(_ queue: ImagePullQueue) async -> SuccessorImageCheck? {
-        guard let cluster = stateMachine.cluster else { return nil }
-        let out = stateMachine.nodes.filter { _, progress in
+        guard let cluster = stateMachine.run.cluster else { return nil }
+        let out = stateMachine.run.nodes.filter { _, progress in
             progress.phase == .admitted || progress.isCordoned && ![.failed, .skipped].contains(progress.phase)
         }
-        let returned = stateMachine.nodes.filter { name, progress in
+        let returned = stateMachine.run.nodes.filter { name, progress in
             [.returned, .recovered].contains(progress.phase) && cluster.node(name)?.ready == true
         }
-        let kept = stateMachine.subjectsKeptOnNodes
+        let kept = StuckPods.subjectsKeptOnNodes(in: stateMachine.run)
         return SuccessorImageCheck(
             cluster: cluster,
             finder: await inBackground { ImagePullRiskFinder(cluster.snapshot) },

@@ -52,8 +52,8 @@ extension RunExecutor {
         case .held: return true
         case .releasing: return false
         case .released:
-            if stateMachine.isIdle(at: time.now, for: .zero) { return true }
-            if stateMachine.stopReason != nil {
+            if WindowWaits.isIdle(at: time.now, for: .zero, in: stateMachine.run) { return true }
+            if stateMachine.run.stopReason != nil {
                 // Stop saving the run's state in the cluster. The state is needed only to finish interrupted work. This
                 // run is stopping with no such work left.
                 stateWriter = nil
@@ -78,7 +78,8 @@ extension RunExecutor {
         var unreachableSince: Instant?
         while true {
             try await time.sleep(until: time.now + setup.leaseDuration / 3)
-            if lease.state == .held, stateMachine.isIdle(at: time.now, for: setup.leaseDuration * 4),
+            if lease.state == .held,
+                WindowWaits.isIdle(at: time.now, for: setup.leaseDuration * 4, in: stateMachine.run),
                 await tryOrLog({ try await control.returningNodes() })?.isEmpty == true
             {
                 lease.state = .releasing

@@ -9,16 +9,16 @@ extension RunExecutor {
         "the API server is slow: fewer pods move at once, and timeouts are extended"
 
     /// A rehearsal has no store, and needs no pauses.
-    var isLarge: Bool { store != nil && stateMachine.nodes.count >= RunStateMachine.nodesOfLargeRun }
+    var isLarge: Bool { store != nil && stateMachine.run.nodes.count >= RunView.nodesOfLargeRun }
 
     /// Lets inputs collect. A decision looks at all nodes that are out, so more of them mean fewer decisions.
     func pauseBetweenDecisions() async throws {
         guard isLarge else { return }
-        try await time.sleep(until: time.now + .milliseconds(min(500, 5 * stateMachine.nodeCounts().unavailable)))
+        try await time.sleep(until: time.now + .milliseconds(min(500, 5 * stateMachine.run.nodeCounts.unavailable)))
     }
 
     var slowServerWait: WaitDescription? {
-        stateMachine.serverSlowSince.map { WaitDescription(Self.slowServerReason, since: $0, until: nil) }
+        stateMachine.run.serverSlowSince.map { WaitDescription(Self.slowServerReason, since: $0, until: nil) }
     }
 
     func checkServerSpeed() {

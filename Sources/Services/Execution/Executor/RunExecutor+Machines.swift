@@ -10,8 +10,10 @@ extension RunExecutor {
     /// Records the machine, unless an earlier step of this maintenance has done so.
     func recordMachine(of job: NodePlaybookSteps) async throws {
         let name = job.target.node
-        guard stateMachine.spec.returnsNodes, !stateMachine.recorded.machinesToCompare.contains(name) else { return }
-        if try await saveState(of: job) || stateMachine.recorded.nodeBaselines[name] != nil {
+        guard stateMachine.run.spec.returnsNodes, !stateMachine.run.recorded.machinesToCompare.contains(name) else {
+            return
+        }
+        if try await saveState(of: job) || stateMachine.run.recorded.nodeBaselines[name] != nil {
             try await recordEvent(.machineRecorded(node: name))
         }
     }
@@ -20,7 +22,7 @@ extension RunExecutor {
     func saveStateAhead(of name: String) async {
         guard let machines = checks.machines, let job = setup.jobs[name], job.logsIn else { return }
         let isSaved = await tryOrLog {
-            try await machines.recordMachine(of: job, node: stateMachine.cluster?.node(name))
+            try await machines.recordMachine(of: job, node: stateMachine.run.cluster?.node(name))
         }
         statesSavedAt[name] = isSaved == true ? time.now : nil
     }
@@ -33,7 +35,7 @@ extension RunExecutor {
         if let savedAt = statesSavedAt.removeValue(forKey: name), time.now.since(savedAt) < .seconds(10) { return true }
         if !job.logsIn {
             try await skip(.machine, because: "the playbook does not log in to the nodes")
-        } else if try await machines.recordMachine(of: job, node: stateMachine.cluster?.node(name)) {
+        } else if try await machines.recordMachine(of: job, node: stateMachine.run.cluster?.node(name)) {
             return true
         } else {
             try await skip(
@@ -47,13 +49,13 @@ extension RunExecutor {
 
     /// Nil if no comparison will follow. Only that ends the trial of a kernel, so none may start then.
     func bootCheck(for name: String) -> PlaybookStepPermissionCallbacks.BootCheck? {
-        guard stateMachine.recorded.machinesToCompare.contains(name) else { return nil }
+        guard stateMachine.run.recorded.machinesToCompare.contains(name) else { return nil }
         return .init { await self.isWaived($0, on: name) }
     }
 
     /// - Parameter name: a node, or a machine that is no Node.
     func compareMachine(of name: String) async throws -> [RunEvent] {
-        guard stateMachine.recorded.machinesToCompare.contains(name) else { return [] }
+        guard stateMachine.run.recorded.machinesToCompare.contains(name) else { return [] }
         guard let job = setup.jobs[name] else {
             throw FailedAttempt(.noData, "its machine cannot be compared: it has no login")
         }
@@ -62,10 +64,10 @@ extension RunExecutor {
         try await requireNewLogin(on: name)
         // The first attempt usually passes, so it tests the connections in parallel with the comparison of the machine.
         // A retry tests them only after that comparison has passed, to send fewer requests to other servers.
-        let isFirstAttempt = stateMachine.attempts(of: .compareMachine(node: name)) == nil
+        let isFirstAttempt = stateMachine.run.attempts(of: .compareMachine(node: name)) == nil
         async let earlyConnections: Void = isFirstAttempt ? compareConnections(ofMachine: name) : ()
         let state = try await tolerating(errorOn: name) { () -> MachineComparison? in
-            try await inspector?.compareMachine(of: job, node: stateMachine.cluster?.node(name))
+            try await inspector?.compareMachine(of: job, node: stateMachine.run.cluster?.node(name))
         }
         let changes = (state?.changes ?? []) + (offer?.changes ?? [])
         do {
@@ -107,13 +109,13 @@ extension RunExecutor {
     }
 
     private func compareOffer(of name: String) async throws -> NodeOfferComparison? {
-        guard let podNetwork = checks.podNetwork, let before = stateMachine.recorded.nodeBaselines[name]?.offer,
+        guard let podNetwork = checks.podNetwork, let before = stateMachine.run.recorded.nodeBaselines[name]?.offer,
             !before.isEmpty
         else {
             return nil
         }
         let facts = try await podNetwork.nodeFacts(of: name)
-        guard let cluster = stateMachine.cluster, let node = cluster.node(name) else {
+        guard let cluster = stateMachine.run.cluster, let node = cluster.node(name) else {
             throw FailedAttempt(.noData, "the cluster cannot be seen")
         }
         return NodeOfferComparison(before: before, node: node, facts: facts) { earlier, present in
@@ -148,13 +150,13 @@ extension RunExecutor {
 
     /// No later comparison might come, so the evidence gets the versions whenever a process ends.
     func recordVersionsOfUnfinishedMachines() async throws {
-        _ = try await stateMachine.recorded.machinesToCompare.sorted().concurrentMap(limit: 32) {
+        _ = try await stateMachine.run.recorded.machinesToCompare.sorted().concurrentMap(limit: 32) {
             try await self.recordVersions(on: $0)
         }
     }
 
     func recordVersions(on name: String) async throws {
-        guard stateMachine.recorded.machinesToCompare.contains(name) else { return }
+        guard stateMachine.run.recorded.machinesToCompare.contains(name) else { return }
         let comparison = await compare(name, within: .seconds(15)) { try await $0.compareVersions(of: $1, node: $2) }
         guard let comparison else { return }
         try await recordEvent(.machineCompared(node: name, changes: comparison.changes, hasPassed: false))
@@ -167,7 +169,7 @@ extension RunExecutor {
         _ read: @escaping @Sendable (any MachineInspector, NodePlaybookSteps, Node?) async throws -> MachineComparison?
     ) async -> MachineComparison? {
         guard let machines = checks.machines, let job = setup.jobs[name], job.logsIn else { return nil }
-        let node = stateMachine.cluster?.node(name)
+        let node = stateMachine.run.cluster?.node(name)
         return await tryOrLog { () -> MachineComparison? in
             try await time.withTimeout(timeout) { try await read(machines, job, node) }.flatMap(\.self)
         }
@@ -175,7 +177,7 @@ extension RunExecutor {
 
     /// A waiver matches by the code (`lost/mount/data`), by a prefix of it (`lost/mount`), or by the machine's name.
     private func waiver(of code: String, on name: String?) -> Waiver? {
-        stateMachine.spec.waivers.first {
+        stateMachine.run.spec.waivers.first {
             $0.rule == .machineCheck && time.now < $0.expires
                 && ($0.subject == name || (code + "/").hasPrefix($0.subject + "/"))
         }

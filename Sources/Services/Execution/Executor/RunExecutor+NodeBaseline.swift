@@ -10,8 +10,9 @@ extension RunExecutor {
 
     /// Lists the node's connections while its pods still use them. A node that a script has changed keeps its baseline.
     func recordNodeBaseline(of name: String) async throws {
-        guard stateMachine.spec.returnsNodes, !stateMachine.recorded.needsChecks(name),
-            setup.jobs[name]?.steps.isEmpty == false, let cluster = stateMachine.cluster, let node = cluster.node(name)
+        guard stateMachine.run.spec.returnsNodes, !stateMachine.run.recorded.needsChecks(name),
+            setup.jobs[name]?.steps.isEmpty == false, let cluster = stateMachine.run.cluster,
+            let node = cluster.node(name)
         else { return }
         let pods = cluster.pods(on: name)
         var baseline = NodeBaseline()
@@ -37,7 +38,7 @@ extension RunExecutor {
             let reason: LocalizableMessage = "\(name) shows none of its pods over SSH, or has no perl, python3 or curl"
             try await skip(.connectionsInUse, on: name, because: reason)
         }
-        guard baseline != stateMachine.recorded.nodeBaselines[name] ?? NodeBaseline() else { return }
+        guard baseline != stateMachine.run.recorded.nodeBaselines[name] ?? NodeBaseline() else { return }
         machinePaths[name] = nil
         try await recordEvent(.nodeBaselineRecorded(node: name, baseline: baseline))
     }
@@ -45,13 +46,13 @@ extension RunExecutor {
     /// Tries the connections of the drained node, and keeps those that work. Meanwhile, the probe pod starts
     /// and the machine's state is saved.
     func tryConnections(of name: String) async throws -> [RunEvent] {
-        guard var baseline = stateMachine.recorded.nodeBaselines[name], let inUse = baseline.untried.take() else {
+        guard var baseline = stateMachine.run.recorded.nodeBaselines[name], let inUse = baseline.untried.take() else {
             return []
         }
         guard let connections else { return [.nodeBaselineRecorded(node: name, baseline: baseline)] }
         let effect = RunEffect.tryConnections(node: name)
-        guard let node = stateMachine.cluster?.node(name) else {
-            if stateMachine.attempts(of: effect)?.isLast != true {
+        guard let node = stateMachine.run.cluster?.node(name) else {
+            if stateMachine.run.attempts(of: effect)?.isLast != true {
                 throw FailedAttempt(.noData, "the cluster cannot be seen")
             }
             try await skip(.connectionsInUse, on: name, because: "the cluster cannot be seen")
@@ -65,7 +66,7 @@ extension RunExecutor {
         {
             hasProbePod = true
         }
-        if stateMachine.attempts(of: effect) == nil { machinePaths[name] = nil }
+        if stateMachine.run.attempts(of: effect) == nil { machinePaths[name] = nil }
         let waitsOnlyForProbePod = machinePaths[name] != nil
         async let isSaved: Void = waitsOnlyForProbePod ? () : saveStateAhead(of: name)
         do {
@@ -99,7 +100,7 @@ extension RunExecutor {
             paths = try await workingPaths(among: candidates, on: node, probePod: nil, connections)
             machinePaths[name] = (around, paths)
         }
-        if around.peers.isEmpty, stateMachine.cluster?.snapshot.onlyNode == nil {
+        if around.peers.isEmpty, stateMachine.run.cluster?.snapshot.onlyNode == nil {
             try await skip(.connectionsInUse, on: name, because: "no other node could try them for \(name)")
         }
         guard hasProbePod else { return paths }
@@ -123,7 +124,7 @@ extension RunExecutor {
             let hasResolver = machinePaths[node.name]?.paths.contains { $0.test.kind == .resolver } ?? true
             let candidates = around.podPaths(for: inUse, of: address, hasResolver: hasResolver)
             return try await workingPaths(among: candidates, on: node, probePod: address, connections)
-        } catch is FailedAttempt where stateMachine.attempts(of: effect)?.isLast == true {
+        } catch is FailedAttempt where stateMachine.run.attempts(of: effect)?.isLast == true {
             return []
         }
     }
@@ -139,7 +140,7 @@ extension RunExecutor {
         places.probePod = probePod
         let working = await connections.workingPaths(among: withoutWaived(candidates), places)
         if working.isComplete { return working.paths }
-        let check = stateMachine.attempts(of: .tryConnections(node: node.name))
+        let check = stateMachine.run.attempts(of: .tryConnections(node: node.name))
         let hasTime = check.map { !$0.isLast && time.now.since($0.since) < Self.retryTimeout } ?? true
         if hasTime { throw Self.untriedConnections }
         try await skip(

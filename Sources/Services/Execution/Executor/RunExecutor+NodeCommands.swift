@@ -12,14 +12,14 @@ extension RunExecutor {
     }
 
     func runAfterReturn(on node: String) async throws -> [RunEvent] {
-        let progress = stateMachine.nodes[node]
+        let progress = stateMachine.run.nodes[node]
         let isCordoned = progress?.needsUncordon == true
         var report: PlaybookStepResult? = PlaybookStepResult(name: "afterReturn", outcome: .alreadyDone)
         if let command = setup.nodeCommands.afterReturn {
             // The watch can still show the run's own cordon. Another owner's cordon always leaves a remark.
-            let isOut = stateMachine.cluster?.node(node).map { $0.unschedulable && progress?.remark != nil }
+            let isOut = stateMachine.run.cluster?.node(node).map { $0.unschedulable && progress?.remark != nil }
             report = try await run(command, on: node, isInService: !isCordoned && isOut == false)
-        } else if stateMachine.recorded.nodeCommands[node]?.needsAfterReturn == true {
+        } else if stateMachine.run.recorded.nodeCommands[node]?.needsAfterReturn == true {
             report?.outcome = .failed
             report?.failure = "the run began with it, but this process has none: set `nodeCommands.afterReturn`"
         }
@@ -31,7 +31,7 @@ extension RunExecutor {
         let target = setup.jobs[node]?.target ?? NodeSSHTarget(node: node, ssh: .init(host: node, port: 0, user: ""))
         let variables = SiteCommand.variables(node: node, address: target.ssh.host, isInService: isInService)
         // A command that has succeeded with the same ID is not repeated after a crash.
-        let began = stateMachine.recorded.nodeCommands[node]?.beganAt.milliseconds ?? 0
+        let began = stateMachine.run.recorded.nodeCommands[node]?.beganAt.milliseconds ?? 0
         let id = "\(command.name)/\(began)/\(isInService == true)"
         let (step, stepGuard) = (command.step(), makeStepGuard(for: id, step: 0, on: node, isInService: true))
         func failed(_ reason: LocalizableMessage) -> PlaybookStepResult {

@@ -20,7 +20,8 @@ extension RunExecutor {
         for (owner, ownerNodes) in nodesByOwner.sorted(by: { $0.key < $1.key }) {
             let waiting = ownerNodes.intersection(nodes)
             // The copies on a dead node are lost already, and its removal is the repair.
-            let losesCopies = !stateMachine.spec.returnsNodes && waiting.contains { cluster.node($0)?.ready == true }
+            let losesCopies =
+                !stateMachine.run.spec.returnsNodes && waiting.contains { cluster.node($0)?.ready == true }
             guard !waiting.isEmpty, let problem = try await healthProblem(of: owner, &reader, losesCopies: losesCopies)
             else { continue }
             for node in waiting where problems[node] == nil { problems[node] = problem }
@@ -33,11 +34,11 @@ extension RunExecutor {
     /// While some of these pods are missing, their PDB decides. Waiting for the owner could then block the drain that
     /// the missing pods wait for.
     func ownerHealthProblem(beforeEvicting id: PodID) async throws -> LocalizableMessage? {
-        guard let api = control.ownerHealth, let cluster = stateMachine.cluster, let pod = cluster.pod(id),
+        guard let api = control.ownerHealth, let cluster = stateMachine.run.cluster, let pod = cluster.pod(id),
             pod.isHealthy, let owner = cluster.snapshot.dataOwner(of: pod),
-            stateMachine.recorded.ownerHealthBefore.has(owner)
+            stateMachine.run.recorded.ownerHealthBefore.has(owner)
         else { return nil }
-        let isComplete = stateMachine.recorded.healthyPodsAtWaveStart.allSatisfy { workload, before in
+        let isComplete = stateMachine.run.recorded.healthyPodsAtWaveStart.allSatisfy { workload, before in
             cluster.healthyPods[workload, default: 0] >= before || !owns(owner, workload, in: cluster.snapshot)
         }
         var reader = OwnerHealthReader(api)
@@ -47,11 +48,11 @@ extension RunExecutor {
     /// Returns which owner is not as healthy as before the run. An owner whose pods are all gone does not count.
     func ownerHealthProblemAtEnd() async throws -> LocalizableMessage? {
         guard let api = control.ownerHealth else { return nil }
-        guard let cluster = stateMachine.cluster else { return "the cluster cannot be read now" }
+        guard let cluster = stateMachine.run.cluster else { return "the cluster cannot be read now" }
         var reader = OwnerHealthReader(api)
         var bad: [String] = []
         for owner in cluster.snapshot.nodesByDataOwner.keys.sorted()
-        where stateMachine.recorded.ownerHealthBefore.has(owner) {
+        where stateMachine.run.recorded.ownerHealthBefore.has(owner) {
             if let problem = try await healthProblem(of: owner, &reader) { return problem }
             bad += try await reader.cells(of: owner).filter(\.isBad).map(\.text)
         }
@@ -70,20 +71,20 @@ extension RunExecutor {
         _ reader: inout OwnerHealthReader,
         losesCopies: Bool = false
     ) async throws -> LocalizableMessage? {
-        guard stateMachine.recorded.ownerHealthBefore.has(owner) else { return nil }
+        guard stateMachine.run.recorded.ownerHealthBefore.has(owner) else { return nil }
         let cells: [HealthCell]
         do { cells = try await reader.cells(of: owner) } catch let error as ClusterAPIError {
             return "the health of \(owner) cannot be read now: \(error)"
         }
         if cells.isEmpty, !owner.name.isEmpty { return "the health of \(owner) cannot be read any more" }
-        if let recovered = stateMachine.recorded.ownerHealthBefore.recoveries(in: cells) {
+        if let recovered = stateMachine.run.recorded.ownerHealthBefore.recoveries(in: cells) {
             try await recordEvent(.ownerHealthRecorded(health: recovered))
         }
         if losesCopies, let bad = cells.first(where: \.isBad) {
             return
                 "\(bad.text), and a node that goes for good takes its copies with it (`evenkeel drain` does not wait for this)"
         }
-        return stateMachine.recorded.ownerHealthBefore.problem(in: cells)
+        return stateMachine.run.recorded.ownerHealthBefore.problem(in: cells)
     }
 
     private func recordHealth(
@@ -94,7 +95,7 @@ extension RunExecutor {
         var found = RecordedOwnerHealth()
         var unreadable: [DataOwner] = []
         for owner in owners
-        where !stateMachine.recorded.ownerHealthBefore.has(owner) && !ownersWithoutHealth.contains(owner) {
+        where !stateMachine.run.recorded.ownerHealthBefore.has(owner) && !ownersWithoutHealth.contains(owner) {
             do {
                 let cells = try await reader.cells(of: owner)
                 if cells.isEmpty { unreadable.append(owner) } else { found.add(cells, of: owner) }
@@ -111,7 +112,7 @@ extension RunExecutor {
     }
 
     private func reportUnreadableHealth(of owners: [DataOwner], in cluster: Cluster) {
-        if owners.isEmpty || !stateMachine.spec.gates.waves.isEmpty { return }
+        if owners.isEmpty || !stateMachine.run.spec.gates.waves.isEmpty { return }
         let unguarded = cluster.unguardedDataOwners
         let named = owners.filter { unguarded[$0] != nil }
         guard let first = named.first else { return }

@@ -8,7 +8,7 @@ extension RunExecutor {
     /// Throws a `FailedAttempt` unless the probe pod has each connection that it had before the maintenance.
     func compareConnections(of pod: PodID, on name: String) async throws {
         guard let connections else { return }
-        let recorded = stateMachine.recorded
+        let recorded = stateMachine.run.recorded
         let api = await connections.serviceTargets().api
         let all = recorded.nodeBaselines[name]?.paths ?? recorded.baseline?.earlierPaths(of: name, api: api) ?? []
         if all.isEmpty, recorded.nodeBaselines[name] == nil {
@@ -23,7 +23,7 @@ extension RunExecutor {
 
     /// Throws a `FailedAttempt` unless the machine has each connection that it had before the maintenance.
     func compareConnections(ofMachine name: String) async throws {
-        let paths = stateMachine.recorded.nodeBaselines[name]?.paths.filter { !$0.needsProbePod } ?? []
+        let paths = stateMachine.run.recorded.nodeBaselines[name]?.paths.filter { !$0.needsProbePod } ?? []
         guard let connections, !paths.isEmpty else { return }
         try await require(paths, on: name, probePod: nil, connections)
     }
@@ -38,7 +38,7 @@ extension RunExecutor {
         probePod: PodAddress?,
         _ connections: ConnectionChecker
     ) async throws {
-        guard let node = stateMachine.cluster?.node(name) else { throw Self.untriedConnections }
+        guard let node = stateMachine.run.cluster?.node(name) else { throw Self.untriedConnections }
         let required = withoutWaived(paths)
         var places = await pathSources(for: node, connections)
         places.probePod = probePod
@@ -59,11 +59,13 @@ extension RunExecutor {
         }
         guard comparison.unanswered.isEmpty else {
             // A step that has taken the login or its sudo is the most likely cause, and the user can repair that.
-            if stateMachine.waitBesideProbe(on: name) == nil { try await requireNewLogin(on: name) }
+            if PodStartCheck.waitBesideProbe(on: name, in: stateMachine.run) == nil {
+                try await requireNewLogin(on: name)
+            }
             throw Self.untriedConnections
         }
         // A node in service has had its comparison. Since then, the next drain has moved the pods that it was tried with.
-        if stateMachine.isBackInService(name) { return }
+        if stateMachine.run.isBackInService(name) { return }
         for (path, reason) in comparison.notCompared { try await skip(path.check, on: name, because: reason) }
     }
 }

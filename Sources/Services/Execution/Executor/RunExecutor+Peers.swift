@@ -17,7 +17,7 @@ extension RunExecutor {
         _ connections: ConnectionChecker
     ) async -> NodeSurroundings {
         var around = NodeSurroundings(node: name)
-        guard let cluster = stateMachine.cluster else { return around }
+        guard let cluster = stateMachine.run.cluster else { return around }
         for node in cluster.nodes {
             for address in node.addresses.union([node.address].compactMap(\.self)) {
                 around.nodesByAddress[address] = node.name
@@ -30,7 +30,7 @@ extension RunExecutor {
         async let destinations = destinationsOfPods(on: peers, thatCanMoveTo: name, connections)
         let clientNodes = await testingNodes(among: others.filter { clients.contains($0.name) }, limit: 3, connections)
         around.clientNodes = Set(clientNodes.map(\.name))
-        around.kubeletPort = stateMachine.recorded.nodeBaselines[name]?.offer["kubelet-port"].flatMap { Int($0) }
+        around.kubeletPort = stateMachine.run.recorded.nodeBaselines[name]?.offer["kubelet-port"].flatMap { Int($0) }
         let (controlPlane, workers) = (
             others.filter { servers[$0.name] != nil }, others.filter { servers[$0.name] == nil }
         )
@@ -55,7 +55,7 @@ extension RunExecutor {
         thatCanMoveTo name: String,
         _ connections: ConnectionChecker
     ) async -> [ConnectionTest] {
-        guard let cluster = stateMachine.cluster, let node = cluster.node(name) else { return [] }
+        guard let cluster = stateMachine.run.cluster, let node = cluster.node(name) else { return [] }
         let senders = peers.filter { cluster.pods(on: $0.name).contains { cluster.allowsSuccessor(of: $0, on: node) } }
         return await senders.concurrentMap(limit: Self.maxPeers) { peer in
             await tryOrLog { try await connections.destinationsOfPods(on: peer) } ?? []
@@ -71,17 +71,17 @@ extension RunExecutor {
     /// Returns the Ready nodes on which no step is unfinished. Those come first that will stay so for the longest time:
     /// the last untouched node of the plan, and the nodes that are back. The nodes outside the plan come last.
     private func nodesInService(except name: String) -> [Node] {
-        guard let cluster = stateMachine.cluster else { return [] }
-        let planned = stateMachine.spec.waves.flatMap(\.nodes)
-        let back = planned.filter(stateMachine.isBackInService)
+        guard let cluster = stateMachine.run.cluster else { return [] }
+        let planned = stateMachine.run.spec.waves.flatMap(\.nodes)
+        let back = planned.filter(stateMachine.run.isBackInService)
         let untouched = planned.reversed().filter {
-            stateMachine.nodes[$0]?.isUntouched == true && !stateMachine.isBackInService($0)
+            stateMachine.run.nodes[$0]?.isUntouched == true && !stateMachine.run.isBackInService($0)
         }
         // A node with the same role has the same ports and the same firewall.
         let servers = cluster.snapshot.controlPlane.members
-        let outside = cluster.nodes.map(\.name).filter { stateMachine.nodes[$0] == nil }
+        let outside = cluster.nodes.map(\.name).filter { stateMachine.run.nodes[$0] == nil }
         let alike = outside.filter { (servers[$0] == nil) == (servers[name] == nil) }
-        let finished = planned.filter { [.returned, .recovered].contains(stateMachine.nodes[$0]?.phase) }
+        let finished = planned.filter { [.returned, .recovered].contains(stateMachine.run.nodes[$0]?.phase) }
         var seen: Set = [name]
         let last: [String] = untouched.first.map { [$0] } ?? []
         return [last, back, untouched, finished, alike, outside].joined().filter { seen.insert($0).inserted }
@@ -96,9 +96,9 @@ extension RunExecutor {
         var found: [Node] = []
         for node in nodes.filter({ !nodesWithoutTests.contains($0.name) }).prefix(Self.maxPeerLogins)
         where found.count < limit {
-            if await connections.canTest(from: node, running: stateMachine.cluster?.pods(on: node.name) ?? []) {
+            if await connections.canTest(from: node, running: stateMachine.run.cluster?.pods(on: node.name) ?? []) {
                 found.append(node)
-            } else if stateMachine.nodes[node.name] == nil {
+            } else if stateMachine.run.nodes[node.name] == nil {
                 nodesWithoutTests.insert(node.name)
             }
         }

@@ -8,12 +8,15 @@ extension RunExecutor {
     func prepare(_ node: String) async throws -> [RunEvent] {
         guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }
         reportPreparationStart()
-        if node == stateMachine.currentWave?.nodes.first { await pullAhead(forWaveAt: stateMachine.waveIndex) }
+        if node == stateMachine.run.currentWave?.nodes.first { await pullAhead(forWaveAt: stateMachine.run.waveIndex) }
         var reports: [PlaybookStepResult] = []
         do {
             _ = try await requireMachine(of: job)
             for version in versions(of: node) {
-                let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
+                let variables = job.variables(
+                    towards: version,
+                    from: stateMachine.run.cluster?.node(node)?.kubeletVersion
+                )
                 if reports.isEmpty, !job.needed.isEmpty {
                     let step = PlaybookStep(name: "needed", location: job.usesSSH ? .node : .operator)
                     let answer = try await runSkippableStep(step, on: node, at: job.target) { [shell] in
@@ -53,7 +56,7 @@ extension RunExecutor {
         hasReportedPreparation = true
         report(
             .notice(
-                "evenkeel: preparing \(stateMachine.spec.nodesToPrepare.count.counted("node")), before the first leaves service"
+                "evenkeel: preparing \(stateMachine.run.spec.nodesToPrepare.count.counted("node")), before the first leaves service"
             )
         )
     }
@@ -61,7 +64,7 @@ extension RunExecutor {
     /// Returns each version in the node's upgrade, including intermediate versions. Each version might need its own
     /// images and packages.
     private func versions(of node: String) -> [Version?] {
-        let versions = stateMachine.spec.waves.filter { $0.nodes.contains(node) }.map(\.version)
+        let versions = stateMachine.run.spec.waves.filter { $0.nodes.contains(node) }.map(\.version)
         return versions.isEmpty ? [nil] : versions
     }
 

@@ -14,19 +14,19 @@ extension RunExecutor {
     func probe(_ node: String) async throws -> [RunEvent] {
         guard let probePods = checks.probePods else { return [.probeUnavailable(node: node, reason: nil)] }
         let effect = RunEffect.runProbePod(node: node)
-        let last = stateMachine.attempts(of: effect)?.last
-        if last == nil, stateMachine.waitBesideProbe(on: node) != nil {
+        let last = stateMachine.run.attempts(of: effect)?.last
+        if last == nil, PodStartCheck.waitBesideProbe(on: node, in: stateMachine.run) != nil {
             _ = try await findOrCreateProbePod(on: node, probePods)
             throw FailedAttempt(.early, "its other checks come first")
         }
-        let isEarly = last?.kind == .early && stateMachine.probePod(on: node) != nil
+        let isEarly = last?.kind == .early && stateMachine.run.probePod(on: node) != nil
         let refusal: LocalizableMessage?
         do {
             refusal = try await testProbePod(on: node, for: effect, probePods)
         } catch let attempt as FailedAttempt where isEarly {
             throw FailedAttempt(.early, attempt.reason)
         }
-        guard stateMachine.wantsProbe(on: node) else { return [] }
+        guard PodStartCheck.wantsProbe(on: node, in: stateMachine.run) else { return [] }
         guard let refusal else { return [.podStarted(node: node, pod: nil)] }
         return isEarly ? [] : [.probeUnavailable(node: node, reason: refusal)]
     }
@@ -39,13 +39,19 @@ extension RunExecutor {
             try await skip(.podStart, on: node, because: refusal)
         }
         // An unreachable pod fails the node by its own timeout, unless a person has cordoned the node.
-        let results = try await connect(to: stateMachine.comparedPods(on: node), on: node)
+        let results = try await connect(to: FailingPods.comparedPods(on: node, in: stateMachine.run), on: node)
         let isReached = results.allSatisfy { $0.result == .reached || $0.result == .unknown }
-        guard stateMachine.stopReason == nil, stateMachine.nodeUnderTest == node else { return [] }
-        guard isReached || stateMachine.cluster?.node(node)?.unschedulable == true else {
+        guard stateMachine.run.stopReason == nil, PlaybookTest.nodeUnderTest(in: stateMachine.run) == node else {
+            return []
+        }
+        guard isReached || stateMachine.run.cluster?.node(node)?.unschedulable == true else {
             throw FailedAttempt(.noData, "its pods have to answer")
         }
-        return [try await finalize(.firstNodeTested(node: node, pod: stateMachine.servingPod(on: node)?.id))]
+        return [
+            try await finalize(
+                .firstNodeTested(node: node, pod: PodStartCheck.servingPod(on: node, in: stateMachine.run)?.id)
+            )
+        ]
     }
 
     func deleteProbePod(_ pod: PodID, on node: String) async throws -> [RunEvent] {
@@ -63,10 +69,10 @@ extension RunExecutor {
     ) async throws -> ProbePodCreationResult {
         let creation = try await findOrCreateProbePod(on: node, probePods)
         guard case .created(let pod) = creation else { return creation }
-        let isLate = stateMachine.attempts(of: effect).map {
+        let isLate = stateMachine.run.attempts(of: effect).map {
             $0.last.kind != .early && time.now.since($0.since) >= Self.explanationDelay
         }
-        let isSlow = stateMachine.isServerSlow
+        let isSlow = stateMachine.run.isServerSlow
         switch try await probePods.status(ofProbePod: pod, explain: isLate == true && !isSlow) {
         case .started: return creation
         case .removed(let reason): return .refused(reason: reason)
@@ -93,7 +99,7 @@ extension RunExecutor {
         on node: String,
         _ probePods: any ProbePodAPI
     ) async throws -> ProbePodCreationResult {
-        if let pod = stateMachine.probePod(on: node) { return .created(pod) }
+        if let pod = stateMachine.run.probePod(on: node) { return .created(pod) }
         let result = try await probePods.createProbePod(on: node, sandboxImage: await sandboxImage(on: node))
         if case .created(let pod) = result {
             stateMachine.receive(.probePodCreated(node: node, pod: pod), at: time.now)
@@ -103,13 +109,14 @@ extension RunExecutor {
 
     /// Asks the machine only if the Node lists no pause image, as a busy node does. Nodes with the same software share it.
     private func sandboxImage(on name: String) async -> String? {
-        guard let machines = checks.machines, let node = stateMachine.cluster?.node(name), let job = setup.jobs[name],
+        guard let machines = checks.machines, let node = stateMachine.run.cluster?.node(name),
+            let job = setup.jobs[name],
             job.logsIn,
             node.images?.contains(where: { $0.contains("pause") }) != true
         else { return nil }
         let software = "\(node.containerRuntime) \(node.systemImage) \(node.kubeletVersion?.description ?? "")"
         // A step might have given the runtime another image.
-        let isChanged = stateMachine.recorded.needsChecks(name)
+        let isChanged = stateMachine.run.recorded.needsChecks(name)
         if !isChanged, let known = sandboxImages[software] { return known }
         let image = await tryOrLog { try await machines.sandboxImage(of: job) }
         if !isChanged { sandboxImages[software] = .some(image) }

@@ -5,7 +5,7 @@ import Support
 /// Runs the user's probes, and asks the load balancer.
 extension RunExecutor {
     func reportServices() async throws -> [RunEvent] {
-        let (start, required) = (time.now, stateMachine.recorded.baseline?.services ?? [])
+        let (start, required) = (time.now, stateMachine.run.recorded.baseline?.services ?? [])
         var (answers, errors) = try await observeServices()
         for observation in required {
             if let error = errors[observation.kind] { answers[observation] = .noData(error) }

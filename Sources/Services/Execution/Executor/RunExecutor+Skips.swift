@@ -13,17 +13,17 @@ extension RunExecutor {
     ///
     /// - Parameter who: the user, as `USER@HOST`.
     package func skip(_ node: String, by who: String) {
-        enqueue(.outcome([stateMachine.recorded.skipRequest(for: node, by: who)], of: nil))
+        enqueue(.outcome([stateMachine.run.recorded.skipRequest(for: node, by: who)], of: nil))
     }
 
-    package func isSkipPermanent(_ node: String) -> Bool { stateMachine.recorded.isSkipPermanent(node) }
+    package func isSkipPermanent(_ node: String) -> Bool { stateMachine.run.recorded.isSkipPermanent(node) }
 
     /// False if the node is skipped, or if a user has asked to skip it.
     func shouldRunSteps(on node: String) -> Bool {
-        if let task = stateMachine.runningTask(named: node) {
-            return stateMachine.recorded.progress(of: task).skippedBy == nil
+        if let task = stateMachine.run.runningTask(named: node) {
+            return stateMachine.run.recorded.progress(of: task).skippedBy == nil
         }
-        return stateMachine.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
+        return stateMachine.run.nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
     }
 
     /// Returns safety checks that also keep a step from starting after a skip.
@@ -46,11 +46,11 @@ extension RunExecutor {
     /// Returns the events for a step that has failed, possibly because a skip has ended its script.
     func events(forFailedStep step: Int, on node: String, _ report: PlaybookStepResult) -> [RunEvent] {
         var report = report
-        if stateMachine.recorded.isSkipPermanent(node) {
+        if stateMachine.run.recorded.isSkipPermanent(node) {
             report.failure = "ended by the skip (\(report.failure ?? "failed"))"
             return [.stepFinished(node: node, step: step, report: report)]
         }
-        let skip = stateMachine.nodes[node]?.skippedBy.map(NodeSkipReason.requested)
+        let skip = stateMachine.run.nodes[node]?.skippedBy.map(NodeSkipReason.requested)
         let reason = skip.map { "\($0.text): step \u{201C}\(report.name)\u{201D} was ended" } ?? report.failureMessage
         return [
             .stepFinished(node: node, step: step, report: report),

@@ -7,10 +7,12 @@ import Support
 extension RunExecutor {
     /// False if the pod must be evicted as usual.
     func beginStartFirstMove(of pod: PodID, _ uid: String) async throws -> Bool {
-        guard let moves = control.startFirstMoves, stateMachine.startsReplacementFirst(of: pod, uid: uid) else {
+        guard let moves = control.startFirstMoves,
+            EvictionLimits.startsReplacementFirst(of: pod, uid: uid, in: stateMachine.run)
+        else {
             return false
         }
-        let isByDefault = stateMachine.cluster?.pod(pod)?.startsFirstByDefault == true
+        let isByDefault = stateMachine.run.cluster?.pod(pod)?.startsFirstByDefault == true
         do {
             return try await moves.beginMove(of: pod, uid: uid)
         } catch ClusterAPIError.refused(let reason) where isByDefault, ClusterAPIError.denied(let reason)
@@ -23,14 +25,14 @@ extension RunExecutor {
 
     /// Starts a task for each newly admitted move. After a resume, it does so for all pods that are still leaving.
     func completeStartFirstMoves(in group: inout DiscardingTaskGroup) {
-        guard !admittedEvictions.isEmpty, let cluster = stateMachine.cluster else { return }
+        guard !admittedEvictions.isEmpty, let cluster = stateMachine.run.cluster else { return }
         defer { admittedEvictions = [:] }
         guard let moves = control.startFirstMoves else { return }
         for (uid, id) in admittedEvictions {
             guard let pod = cluster.pod(id), pod.uid == uid, pod.startsFirst, !pod.terminating else { continue }
             // A halt has rolled the move back, and the drain still waits for the pod.
             let beginsAgain =
-                !stateMachine.isAborting && pod.node.flatMap { stateMachine.nodes[$0]?.leaving[uid] } != nil
+                !stateMachine.run.isAborting && pod.node.flatMap { stateMachine.run.nodes[$0]?.leaving[uid] } != nil
             group.addTask { [report] in
                 do {
                     if beginsAgain { _ = try await moves.beginMove(of: id, uid: uid) }

@@ -8,17 +8,18 @@ extension RunExecutor {
     /// Reports an eviction, with the pod's workload, to the observers of the run's progress. Call this before the pod
     /// disappears, because the workload is read from the Pod object.
     func reportEviction(_ event: RunEvent, at instant: Instant) {
-        guard let pod = event.removedPod, let node = event.node, let workload = stateMachine.cluster?.pod(pod)?.workload
+        guard let pod = event.removedPod, let node = event.node,
+            let workload = stateMachine.run.cluster?.pod(pod)?.workload
         else { return }
         report(.evicting(pod, of: workload, from: node, at: instant))
     }
 
     /// Returns the current status of the run.
     package func status() -> RunStatus {
-        let numbers = stateMachine.recorded.waveNumbers
-        let counts = stateMachine.nodeCounts()
+        let numbers = stateMachine.run.recorded.waveNumbers
+        let counts = stateMachine.run.nodeCounts
         let others = Set(counts.leftForUser + steps.nodes).subtracting(counts.unrecovered).sorted()
-        let versionStep = stateMachine.recorded.versionStep
+        let versionStep = stateMachine.run.recorded.versionStep
         noteProgress(maintained: versionStep?.maintenancesDone ?? counts.done - counts.skipped)
         var status = RunStatus(
             at: time.now,
@@ -26,13 +27,13 @@ extension RunExecutor {
             wave: numbers.present,
             waves: numbers.last,
             done: counts.done,
-            total: stateMachine.nodes.count,
+            total: stateMachine.run.nodes.count,
             nodes: (counts.unrecovered + others).compactMap { self.status(of: $0) },
-            wait: slowServerWait ?? stateMachine.waveWaitDescription(),
+            wait: slowServerWait ?? stateMachine.run.waveWaitDescription(),
             start: start,
             task: runningTaskStatus
         )
-        status.isStopping = stateMachine.stopReason == nil ? nil : true
+        status.isStopping = stateMachine.run.stopReason == nil ? nil : true
         status.versionStep = versionStep
         return status
     }
@@ -43,20 +44,24 @@ extension RunExecutor {
         let atStart =
             start?.latest?.maintainedAtStart
             ?? maintained
-            + stateMachine.nodes.values.count { [.inMaintenance, .verifying, .returning].contains($0.phase) }
+            + stateMachine.run.nodes.values.count { [.inMaintenance, .verifying, .returning].contains($0.phase) }
         let latest = RunStatus.LatestProgress(at: time.now, maintained: maintained, maintainedAtStart: atStart)
         start?.latest = latest
     }
 
     /// The failure message of each failed node.
-    package var failures: [String: LocalizableMessage] { stateMachine.nodes.compactMapValues { $0.failure?.reason } }
+    package var failures: [String: LocalizableMessage] {
+        stateMachine.run.nodes.compactMapValues { $0.failure?.reason }
+    }
 
     /// The output so far of each playbook step that is running, by the name of its node or task.
     package nonisolated var runningStepOutputs: [String: RunningStepOutput] { steps.outputs }
 
     var runningTaskStatus: RunningBetweenWavesTaskStatus? {
-        guard let task = stateMachine.runningTask else { return nil }
-        let check = [RunEffect.runTask(task: task), .awaitScript(task: task)].compactMap(stateMachine.waitDescription)
+        guard let task = stateMachine.run.runningTask else { return nil }
+        let check = [RunEffect.runTask(task: task), .awaitScript(task: task)].compactMap {
+            RetryPolicies.waitDescription(ofCheck: $0, in: stateMachine.run)
+        }
         if let wait = stepWaits[task.name] ?? check.first {
             return RunningBetweenWavesTaskStatus(task: task, wait: wait)
         }
@@ -67,21 +72,21 @@ extension RunExecutor {
     }
 
     private func status(of node: String) -> NodeRunStatus? {
-        guard let progress = stateMachine.nodes[node] else { return nil }
+        guard let progress = stateMachine.run.nodes[node] else { return nil }
         let isLeaving = progress.phase == .admitted || progress.phase == .draining
-        let steps = stateMachine.spec.steps[node, default: []]
+        let steps = stateMachine.run.spec.steps[node, default: []]
         let isInStep = progress.phase == .inMaintenance && progress.stepsDone < steps.count
         var status = NodeRunStatus(
             node: node,
             phase: progress.phase,
             step: isInStep ? steps[progress.stepsDone] : nil,
             isCordoned: progress.isCordoned,
-            podsLeft: isLeaving ? stateMachine.podsToLeave(node) : nil,
+            podsLeft: isLeaving ? stateMachine.run.podsToLeave(node) : nil,
             since: progress.phase == .pending ? nil : progress.phaseStartedAt,
-            wait: stepWaits[node] ?? stateMachine.waitDescription(of: node),
+            wait: stepWaits[node] ?? stateMachine.run.waitDescription(of: node),
             runningStep: stepWaits[node] == nil ? self.steps.runningStep(on: node) : nil
         )
-        if stateMachine.recorded.isRequired(node) { status.isRequired = true }
+        if stateMachine.run.recorded.isRequired(node) { status.isRequired = true }
         return status
     }
 }

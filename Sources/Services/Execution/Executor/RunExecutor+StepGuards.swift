@@ -41,7 +41,7 @@ extension RunExecutor {
                 try await self.recordEvent(.rebooting(node: node, step: step, bootID: bootID))
                 steps.recordReboot(of: node)
             },
-            bootIDInCluster: { await self.stateMachine.cluster?.node(node)?.bootID },
+            bootIDInCluster: { await self.stateMachine.run.cluster?.node(node)?.bootID },
             mayRetry: { await self.shouldRunSteps(on: node) },
             onActivity: { [steps, time, report] activity in
                 if case .output(let line) = activity { return report(.notice("\(node) | \(line)")) }
@@ -59,7 +59,7 @@ extension RunExecutor {
 
     /// Returns why the machine must not be reset. Otherwise records the reset, so that no later process repeats it.
     private func requestReset(of name: String, rebootedFrom bootID: String) async throws -> LocalizableMessage? {
-        if stateMachine.recorded.resets[name] == bootID { return "resetCommand has already run for this reboot" }
+        if stateMachine.run.recorded.resets[name] == bootID { return "resetCommand has already run for this reboot" }
         if let reason = try await reasonMayBeInService(name) { return reason }
         if let attempt = try await failedPermissionAttempt(on: name, isInService: false) { return attempt.reason }
         try await recordEvent(.machineReset(node: name, rebootedFrom: bootID))
@@ -68,7 +68,7 @@ extension RunExecutor {
 
     /// A machine without an answer over SSH might only be cut off from this computer.
     private func reasonMayBeInService(_ name: String) async throws -> LocalizableMessage? {
-        guard let cluster = stateMachine.cluster else { return "the cluster cannot be seen" }
+        guard let cluster = stateMachine.run.cluster else { return "the cluster cannot be seen" }
         if let node = cluster.node(name) {
             if node.ready { return "the cluster shows it as Ready" }
             return node.unschedulable ? nil : "it is not cordoned any more"
@@ -101,7 +101,7 @@ extension RunExecutor {
         }
         while let attempt = try await failedPermissionAttempt(on: node, isInService: isInService) {
             try requireStepIsWanted(on: node)
-            if let earlier = stateMachine.attempts(of: effect), earlier.isLast, earlier.last.kind == attempt.kind {
+            if let earlier = stateMachine.run.attempts(of: effect), earlier.isLast, earlier.last.kind == attempt.kind {
                 guard attempt.kind == .noData else {
                     throw PlaybookStepRefusedError(events: [
                         failure(on: node, "its next step would do harm: \(attempt.reason)")
@@ -110,7 +110,7 @@ extension RunExecutor {
                 enqueue(.failed(ClusterAPIError.unreachable("\(attempt.reason)")))
             }
             stateMachine.receive(.attemptFailed(effect, attempt), at: time.now)
-            stepWaits[node] = stateMachine.waitDescription(ofCheck: effect)
+            stepWaits[node] = RetryPolicies.waitDescription(ofCheck: effect, in: stateMachine.run)
             reportWait(.step(node: node, reason: attempt.reason))
             let (signal, waiter) = AsyncStream<Void>.makeStream()
             waitingSteps[node] = waiter
@@ -165,8 +165,8 @@ extension RunExecutor {
     }
 
     private func reasonOfQuorumCheck(on node: String) async throws -> LocalizableMessage? {
-        guard let quorum = checks.quorum, let cluster = stateMachine.cluster,
-            stateMachine.runningTask(named: node) != nil || cluster.node(node)?.ready == true
+        guard let quorum = checks.quorum, let cluster = stateMachine.run.cluster,
+            stateMachine.run.runningTask(named: node) != nil || cluster.node(node)?.ready == true
         else { return nil }
         let (snapshot, limit) = (cluster.snapshot, Self.quorumCheckTimeout)
         return try await showing("the answer of etcd", on: node, until: time.now + limit) {
@@ -192,19 +192,20 @@ extension RunExecutor {
 
     /// Returns why the watched state of the cluster forbids a playbook step. Nil if it does not.
     private func reasonInCluster(on node: String) async throws -> LocalizableMessage? {
-        guard let cluster = stateMachine.cluster, checks.liveness == nil || !watchFreshness.isStale(at: time.now) else {
+        guard let cluster = stateMachine.run.cluster, checks.liveness == nil || !watchFreshness.isStale(at: time.now)
+        else {
             return "the cluster cannot be seen"
         }
-        if stateMachine.runningTask(named: node) != nil { return nil }
+        if stateMachine.run.runningTask(named: node) != nil { return nil }
         // A node that is no longer in the cluster has no pods to protect.
         guard let liveNode = cluster.node(node) else { return nil }
-        if !stateMachine.ownsCordon(liveNode), !stateMachine.mayIgnoreExternalBlock(node),
-            !stateMachine.hasAcceptedCordon(liveNode),
+        if !stateMachine.run.ownsCordon(liveNode), !stateMachine.run.mayIgnoreExternalBlock(node),
+            !stateMachine.run.hasAcceptedCordon(liveNode),
             let events = try await restoreCordon(node)
         {
             throw PlaybookStepRefusedError(events: events)
         }
-        if let pods = stateMachine.podsToLeave(node), pods > 0, liveNode.ready {
+        if let pods = stateMachine.run.podsToLeave(node), pods > 0, liveNode.ready {
             report(
                 .notice("\(node): \(pods.counted("pod")) came to it since it was drained: it is drained again first")
             )
@@ -232,11 +233,11 @@ extension RunExecutor {
     }
 
     private func requireStepIsWanted(on node: String) throws {
-        let isTaskUntouched = stateMachine.runningTask(named: node).map {
-            stateMachine.recorded.progress(of: $0).startedAt == nil
+        let isTaskUntouched = stateMachine.run.runningTask(named: node).map {
+            stateMachine.run.recorded.progress(of: $0).startedAt == nil
         }
-        let isNeedless = isTaskUntouched ?? stateMachine.nodes[node]?.isUntouched ?? true
-        let isOver = stateMachine.recorded.stopsAfterCurrentStep || stateMachine.stopReason != nil && isNeedless
+        let isNeedless = isTaskUntouched ?? stateMachine.run.nodes[node]?.isUntouched ?? true
+        let isOver = stateMachine.run.recorded.stopsAfterCurrentStep || stateMachine.run.stopReason != nil && isNeedless
         if isOver || !shouldRunSteps(on: node) { throw PlaybookStepRefusedError(events: []) }
     }
 
@@ -247,8 +248,10 @@ extension RunExecutor {
         guard job.usesSSH else { return MachineIdentity() }
         let (node, target) = (job.target.node, job.target)
         let identity = try await shell.identity(of: target)
-        guard let cluster = stateMachine.cluster?.snapshot, let liveNode = cluster.node(node) else { return identity }
-        let isFresh = stateMachine.nodes[node]?.isUntouched ?? true
+        guard let cluster = stateMachine.run.cluster?.snapshot, let liveNode = cluster.node(node) else {
+            return identity
+        }
+        let isFresh = stateMachine.run.nodes[node]?.isUntouched ?? true
         if identity.isMachine(of: liveNode, in: cluster, expectsSameBootID: isFresh) { return identity }
         throw SSHAddressMismatchError(
             node: node,

@@ -11,7 +11,7 @@ extension RunExecutor {
         guard let job = setup.jobs[node], step < job.steps.count else {
             return [.skipped(node: node, because: .gone)]
         }
-        let version = stateMachine.currentWave?.version
+        let version = stateMachine.run.currentWave?.version
         var stepGuard = makeStepGuard(for: "\(version.map { "\($0)/" } ?? "")\(step)", step: step, on: node)
         do {
             var before = MachineIdentity(bootID: rebootedFrom ?? "")
@@ -24,9 +24,9 @@ extension RunExecutor {
             }
             stepGuard.bootCheck = bootCheck(for: node)
             guard shouldRunSteps(on: node) else { return [] }
-            let wasBegun = stateMachine.nodes[node]?.stepBegan == true
+            let wasBegun = stateMachine.run.nodes[node]?.stepBegan == true
             stateMachine.receive(.stepStarted(node: node), at: time.now)
-            let variables = job.variables(towards: version, from: stateMachine.cluster?.node(node)?.kubeletVersion)
+            let variables = job.variables(towards: version, from: stateMachine.run.cluster?.node(node)?.kubeletVersion)
             let skipGuard = stoppingAfterSkip(stepGuard, on: node)
             var report = try await runSkippableStep(job.steps[step], on: node, at: job.target) { [shell] in
                 try await shell.perform(
@@ -39,7 +39,7 @@ extension RunExecutor {
                 )
             }
             // A failed step has run its undo script itself. The reboot is only for a node that is to return to service.
-            if report.isUndone == true, stateMachine.spec.undoesFailures, shouldRunSteps(on: node),
+            if report.isUndone == true, stateMachine.run.spec.undoesFailures, shouldRunSteps(on: node),
                 let reboot = try await rebootIfNeeded(afterUndoOf: step, job)
             {
                 (report.bootID, report.isUndone) = (reboot.bootID, reboot.outcome == .failed ? nil : true)
@@ -68,7 +68,7 @@ extension RunExecutor {
     ///
     /// - Returns: the events that mark the completed steps as undone. Nil if the machine ID is unchanged.
     private func resetIfMachineReplaced(_ identity: MachineIdentity, on node: String) -> [RunEvent]? {
-        guard let progress = stateMachine.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
+        guard let progress = stateMachine.run.nodes[node], progress.stepsDone > 0, let known = progress.machineID,
             !identity.machineID.isEmpty, identity.machineID != known
         else { return nil }
         report(.notice("\(node) is now a different machine: its maintenance starts again"))

@@ -79,7 +79,7 @@ extension RunExecutor {
         )
         state.ownershipID = ownershipID
         state.ended = endedRuns.isEmpty ? nil : endedRuns
-        return state.withWaves(of: stateMachine, planned: setup.spec.waves).withCheckpoint(checkpoint)
+        return state.withWaves(of: stateMachine.run.recorded, planned: setup.spec.waves).withCheckpoint(checkpoint)
     }
 
     private func save(after event: RunEvent, at instant: Instant) async throws {

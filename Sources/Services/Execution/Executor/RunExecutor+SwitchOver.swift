@@ -13,7 +13,7 @@ extension RunExecutor {
     /// - Returns: the reason for a failure, or nil.
     func switchPrimary(_ pod: PodID, _ uid: String) async throws -> LocalizableMessage? {
         guard let switchOver = checks.switchOver, !formerPrimaries.contains(uid) else { return nil }
-        guard let primary = stateMachine.cluster?.snapshot.pod(pod), primary.uid == uid, primary.isPrimary else {
+        guard let primary = stateMachine.run.cluster?.snapshot.pod(pod), primary.uid == uid, primary.isPrimary else {
             return nil
         }
         if let reason = try await switchOver(primary, newPrimary(replacing: primary)) {
@@ -25,12 +25,12 @@ extension RunExecutor {
 
     /// Chooses the new primary. Prefers a pod whose node needs no more maintenance.
     private func newPrimary(replacing primary: Pod) -> Pod? {
-        let others = (stateMachine.cluster?.snapshot.pods ?? []).filter { pod in
+        let others = (stateMachine.run.cluster?.snapshot.pods ?? []).filter { pod in
             pod.workload == primary.workload && pod.id != primary.id && pod.isHealthy
-                && stateMachine.nodes[pod.node ?? ""]?.isCordoned != true
+                && stateMachine.run.nodes[pod.node ?? ""]?.isCordoned != true
         }
         let settled = others.first { pod in
-            stateMachine.nodes[pod.node ?? ""].map { [.returned, .recovered, .skipped].contains($0.phase) } ?? true
+            stateMachine.run.nodes[pod.node ?? ""].map { [.returned, .recovered, .skipped].contains($0.phase) } ?? true
         }
         return settled ?? others.first
     }

@@ -16,16 +16,19 @@ extension RunExecutor {
         }
         defer { stepWaits[task.name] = nil }
         do {
-            if stateMachine.recorded.progress(of: task).startedAt == nil {
+            if stateMachine.run.recorded.progress(of: task).startedAt == nil {
                 if !preparedTasks.contains(task), let events = try await prepare(task, job) { return events }
                 try await makeStepGuard(for: task, step: 0).requestPermission()
                 if task.machine != nil { try await recordMachine(of: job) }
-                guard stateMachine.stopReason == nil else { return [] }
+                guard stateMachine.run.stopReason == nil else { return [] }
                 try await recordEvent(.taskStarted(task: task))
             }
-            for index in job.steps.indices.dropFirst(stateMachine.recorded.progress(of: task).stepsDone) {
-                if stateMachine.recorded.stopsAfterCurrentStep || !shouldRunSteps(on: task.name) { return [] }
-                if stateMachine.stopReason == nil, stateMachine.isPausedByWindow(at: time.now) { return [] }
+            for index in job.steps.indices.dropFirst(stateMachine.run.recorded.progress(of: task).stepsDone) {
+                if stateMachine.run.recorded.stopsAfterCurrentStep || !shouldRunSteps(on: task.name) { return [] }
+                if stateMachine.run.stopReason == nil, WindowWaits.isPausedByWindow(at: time.now, in: stateMachine.run)
+                {
+                    return []
+                }
                 let report = try await performStep(index, of: task, job)
                 try await recordEvent(.taskStepFinished(task: task, step: index, report: report))
                 guard report.outcome == .failed else { continue }
@@ -67,8 +70,8 @@ extension RunExecutor {
     /// - Returns: the event for a skipped or failed `task`, or nil if it may start. No event after preparation steps:
     ///   they take time, so the window and the gates must be checked again.
     private func prepare(_ task: BetweenWavesTask, _ job: NodePlaybookSteps) async throws -> [RunEvent]? {
-        let tasksOfMachine = stateMachine.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
-        let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.recorded.progress(of: $0).startedAt == nil }
+        let tasksOfMachine = stateMachine.run.spec.tasks.filter { $0.machine != nil && $0.machine == task.machine }
+        let isFirstWork = tasksOfMachine.allSatisfy { stateMachine.run.recorded.progress(of: $0).startedAt == nil }
         if task.machine != nil, isFirstWork, let reason = setup.unreachableNodes[task.name] {
             return [.taskFailed(task: task, reason: LocalizableMessage(reason))]
         }
@@ -81,7 +84,7 @@ extension RunExecutor {
         for hop in tasksOfMachine.drop(while: { $0 != task }) {
             let variables = job.variables(towards: hop.version, from: hop.fromVersion)
             for (index, step) in job.preparations.enumerated() {
-                if stateMachine.stopReason != nil { throw PlaybookStepRefusedError(events: []) }
+                if stateMachine.run.stopReason != nil { throw PlaybookStepRefusedError(events: []) }
                 let report = try await runSkippableStep(step, on: task.name, at: job.target) {
                     try await self.perform(step, of: job, variables, as: "prepare/\(hop.scriptID)/\(index)")
                 }
@@ -100,7 +103,7 @@ extension RunExecutor {
         _ job: NodePlaybookSteps
     ) async throws -> PlaybookStepResult {
         let stepGuard = makeStepGuard(for: task, step: index)
-        let rebootedFrom = stateMachine.recorded.progress(of: task).rebootedFrom
+        let rebootedFrom = stateMachine.run.recorded.progress(of: task).rebootedFrom
         return try await runSkippableStep(job.steps[index], on: task.name, at: job.target) { [shell] in
             try await shell.perform(
                 job.steps[index],
@@ -129,20 +132,20 @@ extension RunExecutor {
 
     /// The machine's etcd member must be healthy again, before the next member may leave.
     private func reasonNotRejoined(of machine: String) async throws -> LocalizableMessage? {
-        guard let cluster = stateMachine.cluster else { return "the cluster cannot be seen" }
+        guard let cluster = stateMachine.run.cluster else { return "the cluster cannot be seen" }
         return try await checks.quorum?.reasonNotRejoined(of: machine, in: cluster.snapshot)
     }
 
     /// Returns a failure event: `.taskFailed` if `name` is a running task, otherwise `.nodeFailed`.
     func failure(on name: String, _ reason: LocalizableMessage) -> RunEvent {
-        stateMachine.runningTask(named: name).map { .taskFailed(task: $0, reason: reason) }
+        stateMachine.run.runningTask(named: name).map { .taskFailed(task: $0, reason: reason) }
             ?? .nodeFailed(node: name, phase: .inMaintenance, reason: reason)
     }
 
     /// Skips the machines that Evenkeel cannot use now. An upgrade skips none: there, such a machine fails at its turn.
     func skipUnreachableMachines() async throws {
-        for task in stateMachine.recorded.remainingTasks where stateMachine.recorded.progress(of: task).startedAt == nil
-        {
+        for task in stateMachine.run.recorded.remainingTasks
+        where stateMachine.run.recorded.progress(of: task).startedAt == nil {
             guard task.machine != nil, task.version == nil, let reason = setup.unreachableNodes[task.name] else {
                 continue
             }
@@ -152,8 +155,8 @@ extension RunExecutor {
 
     /// Names the task that an abort leaves half done.
     func reportUnfinishedTasks() {
-        for task in stateMachine.recorded.remainingTasks where stateMachine.recorded.progress(of: task).startedAt != nil
-        {
+        for task in stateMachine.run.recorded.remainingTasks
+        where stateMachine.run.recorded.progress(of: task).startedAt != nil {
             report(.notice("\(task.title) has started and is not finished: an abort does not undo it"))
         }
     }

@@ -23,7 +23,7 @@ extension RunExecutor {
         }
         do {
             // A step without a reboot has a boot ID only if a crash has interrupted the reboot of its undo.
-            let rebootedFrom = done.reboot ? nil : stateMachine.nodes[node]?.rebootedFrom
+            let rebootedFrom = done.reboot ? nil : stateMachine.run.nodes[node]?.rebootedFrom
             var report = PlaybookStepResult(name: name, outcome: .done)
             if rebootedFrom == nil {
                 try await beginUndo(of: step, job)
@@ -69,7 +69,7 @@ extension RunExecutor {
         }
         let reboot = PlaybookStep(name: "undo of \(job.steps[step].name)", reboot: true)
         var report = try await perform(reboot, undoing: step, of: job, rebootedFrom: rebootedFrom)
-        let before = MachineIdentity(bootID: stateMachine.nodes[job.target.node]?.rebootedFrom ?? "")
+        let before = MachineIdentity(bootID: stateMachine.run.nodes[job.target.node]?.rebootedFrom ?? "")
         report.recordIdentity(await tryOrLog { try await shell.identity(of: job.target) }, after: before)
         return report
     }
@@ -79,10 +79,11 @@ extension RunExecutor {
         try await undoGuard(for: step, on: node).requestPermission()
         _ = try await requireMachine(of: job)
         try await recordVersions(on: node)
-        if stateMachine.nodes[node]?.hasFailedInService == true {
+        if stateMachine.run.nodes[node]?.hasFailedInService == true {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)
             // The machine still has its record from before the steps, so the undo is compared with that state too.
-            if checks.machines != nil, job.logsIn, stateMachine.recorded.skippedChecks[.machine]?.contains(node) != true
+            if checks.machines != nil, job.logsIn,
+                stateMachine.run.recorded.skippedChecks[.machine]?.contains(node) != true
             {
                 try await recordEvent(.machineRecorded(node: node))
             }
@@ -105,8 +106,8 @@ extension RunExecutor {
         let node = job.target.node
         let stepGuard = undoGuard(for: step, on: node)
         let variables = job.variables(
-            towards: stateMachine.currentWave?.version,
-            from: stateMachine.cluster?.node(node)?.kubeletVersion
+            towards: stateMachine.run.currentWave?.version,
+            from: stateMachine.run.cluster?.node(node)?.kubeletVersion
         )
         return try await runSkippableStep(work, on: node, at: job.target) { [shell] in
             try await shell.perform(

@@ -21,14 +21,15 @@ extension RunExecutor {
         report(.waiting(wait, at: now))
         if case .node = wait { return }
         if case .run = wait { return }
-        if stateMachine.recorded.pauseReason != wait.text {
+        if stateMachine.run.recorded.pauseReason != wait.text {
             enqueue(.outcome([.nodeStartsPaused(reason: wait.text)], of: nil))
         }
     }
 
     /// A closed gate and a task have no node whose wait the log would show.
     func reportWait(after attempt: FailedAttempt, of effect: RunEffect) {
-        guard attempt.kind == .pending, let wait = stateMachine.waitDescription(ofCheck: effect) else { return }
+        guard attempt.kind == .pending, let wait = RetryPolicies.waitDescription(ofCheck: effect, in: stateMachine.run)
+        else { return }
         switch effect {
         case .checkGate(let gate, _): reportWait(.gate(name: gate, reason: wait.reason, until: wait.until ?? time.now))
         case .runTask(let task): reportWait(.step(node: task.name, reason: wait.reason))
@@ -44,7 +45,7 @@ extension RunExecutor {
                 until: time.now + (setup.showsWaitReasons ? Self.minReportedWait : WaitMessageThrottle.interval)
             )
             for wait in waitThrottle.current.values.sorted(by: { $0.key < $1.key }) { reportWait(wait) }
-            if control.isSlow || stateMachine.isServerSlow { enqueue(.outcome([], of: nil)) }
+            if control.isSlow || stateMachine.run.isServerSlow { enqueue(.outcome([], of: nil)) }
             if setup.showsWaitReasons { reportLongWaits() }
         }
     }

@@ -12,14 +12,15 @@ extension RunExecutor {
         validationFailureReason = nil
         if let events = try await awaitImages(ofWave: number) { return events }
         await refreshServerVersion()
-        guard let cluster = stateMachine.cluster, let wave = stateMachine.recorded.waveToValidate, wave.number == number
+        guard let cluster = stateMachine.run.cluster, let wave = stateMachine.run.recorded.waveToValidate,
+            wave.number == number
         else {
             return []
         }
         if wave.nodes.isEmpty { return [admission(of: number, in: cluster, [])] }
-        let settled = Set(stateMachine.nodes.filter { $0.value.phase == .recovered }.map(\.key))
-        let later = stateMachine.spec.waves[(stateMachine.waveIndex + 1)...].flatMap(\.nodes)
-        let remaining = wave.nodes + later.filter { !stateMachine.recorded.isSkipPermanent($0) }
+        let settled = Set(stateMachine.run.nodes.filter { $0.value.phase == .recovered }.map(\.key))
+        let later = stateMachine.run.spec.waves[(stateMachine.run.waveIndex + 1)...].flatMap(\.nodes)
+        let remaining = wave.nodes + later.filter { !stateMachine.run.recorded.isSkipPermanent($0) }
         try await askAboutNextPods(on: wave.nodes, in: cluster.snapshot)
         let known = nextPods.added(to: cluster.snapshot)
         let question = LastFailedWaveSafetyCheck.CheckedWaveAndCluster(
@@ -31,7 +32,7 @@ extension RunExecutor {
         if let lastFailedValidation, lastFailedValidation.isValid(question, at: time.now) {
             return reportUnproven(number, lastFailedValidation.reason, fix: lastFailedValidation.fix)
         }
-        let verdict = await inBackground { [validator, first = stateMachine.spec.leader] in
+        let verdict = await inBackground { [validator, first = stateMachine.run.spec.leader] in
             let snapshot = known.keepingFirst(first, among: remaining)
             return validator.validate(wave, remaining: remaining, settled: settled, in: snapshot)
         }
@@ -41,7 +42,7 @@ extension RunExecutor {
                 return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason)
             }
             // A wave that was interrupted might itself be the cause of a worse health, so it must go on.
-            let starting = stateMachine.recorded.hasBegunWave ? [] : wave.nodes
+            let starting = stateMachine.run.recorded.hasBegunWave ? [] : wave.nodes
             if let reason = try await ownerHealthProblems(on: starting, in: cluster.snapshot).values.min() {
                 return try await startOtherNodes(insteadOf: wave, reason)
                     ?? reportUnproven(number, reason, fix: Self.ownerHealthFix)
@@ -49,10 +50,10 @@ extension RunExecutor {
             return [admission(of: number, in: cluster, waiting)]
         case .replaced(let reason, let waves):
             let difference = difference(from: waves)
-            if stateMachine.spec.haltsOnDrift {
+            if stateMachine.run.spec.haltsOnDrift {
                 return [.drifted(reason: "\(reason), and the policy is to halt on drift: \(difference)")]
             }
-            return [stateMachine.recorded.replanEvent(reason: "\(reason): \(difference)", waves: waves)]
+            return [stateMachine.run.recorded.replanEvent(reason: "\(reason): \(difference)", waves: waves)]
         case .blocked(let reason, let fix):
             lastFailedValidation = LastFailedWaveSafetyCheck(input: question, reason: reason, fix: fix, at: time.now)
             return try await startOtherNodes(insteadOf: wave, reason) ?? reportUnproven(number, reason, fix: fix)
@@ -62,13 +63,13 @@ extension RunExecutor {
     private func reportUnproven(_ wave: Int, _ reason: LocalizableMessage, fix: LocalizableMessage? = nil) -> [RunEvent]
     {
         validationFailureReason = reason
-        reportWait(.unsafeWave(wave: wave, reason: reason, until: stateMachine.validationDeadline, fix: fix))
+        reportWait(.unsafeWave(wave: wave, reason: reason, until: stateMachine.run.validationDeadline, fix: fix))
         return []
     }
 
     /// Describes for the user how the replanned `waves` differ from the run's remaining waves.
     private func difference(from waves: [PlannedWave]) -> LocalizableMessage {
-        let before = stateMachine.spec.waves[stateMachine.waveIndex...]
+        let before = stateMachine.run.spec.waves[stateMachine.run.waveIndex...]
         var parts: [LocalizableMessage] = []
         if before.count != waves.count { parts.append("\(waves.count) waves are left, not \(before.count)") }
         for (old, new) in zip(before, waves) where Set(old.nodes) != Set(new.nodes) {
@@ -82,10 +83,10 @@ extension RunExecutor {
 
     private func admission(of number: Int, in cluster: WatchedClusterCache, _ waiting: Set<PodID>) -> RunEvent {
         let healthy = cluster.healthyPods.filter { $0.key.mayKeepReplicas }
-        let waiting = podsWaitingForNode(on: stateMachine.currentWave?.nodes ?? [], in: cluster, waiting)
+        let waiting = podsWaitingForNode(on: stateMachine.run.currentWave?.nodes ?? [], in: cluster, waiting)
         // A wave that starts again keeps its earlier counts. Otherwise its own evicted pods would count as unhealthy
         // before the wave, and further replicas could leave.
-        let recorded = stateMachine.recorded
+        let recorded = stateMachine.run.recorded
         let before = recorded.mayAwaitReplacements(at: time.now) ? recorded.healthyPodsAtWaveStart : [:]
         let baseline = healthy.merging(before) { max($0, $1) }.sorted { $0.key < $1.key }.map {
             WorkloadHealth(workload: $0.key, healthy: $0.value, waiting: waiting[$0.key])
@@ -100,7 +101,7 @@ extension RunExecutor {
         in cluster: WatchedClusterCache,
         _ unplaceablePods: Set<PodID>
     ) -> [WorkloadID: Int] {
-        let waivers = stateMachine.spec.waivers.filter { $0.letsPodsWait && time.now < $0.expires }
+        let waivers = stateMachine.run.spec.waivers.filter { $0.letsPodsWait && time.now < $0.expires }
         let accepted = Set(waivers.map(\.subject))
         let pods = nodes.flatMap { cluster.pods(on: $0) }.filter { pod in
             if !pod.isEvictable { return false }

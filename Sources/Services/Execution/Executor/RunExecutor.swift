@@ -179,7 +179,7 @@ package actor RunExecutor {
     private func useMonotonicTime(after past: [TimestampedRunEvent]) {
         let steady = MonotonicJournalClock(time, notBefore: past.map(\.at).max())
         time = steady
-        stateMachine = RunStateMachine(stateMachine.spec.convertedToRunClock(aheadBy: steady.ahead))
+        stateMachine = RunStateMachine(stateMachine.run.spec.convertedToRunClock(aheadBy: steady.ahead))
         if steady.ahead <= .seconds(60) { return }
         report(
             .notice(
@@ -190,10 +190,10 @@ package actor RunExecutor {
     }
 
     private func beginSession(isNew: Bool) async throws {
-        if stateMachine.conclusion == .finished || stateMachine.conclusion == .aborted { return }
+        if stateMachine.run.conclusion == .finished || stateMachine.run.conclusion == .aborted { return }
         if let session = setup.session { try await recordEvent(.sessionStarted(by: session)) }
         let user = setup.session?.user ?? setup.run.startedBy
-        if let node = setup.nodeToUndo ?? (setup.abortsRun ? nil : stateMachine.recorded.nodeWithInterruptedUndo) {
+        if let node = setup.nodeToUndo ?? (setup.abortsRun ? nil : stateMachine.run.recorded.nodeWithInterruptedUndo) {
             return try await recordEvent(.undoRequested(node: node, by: user))
         }
         try await removeLeftoverOutOfServiceTaints()
@@ -207,7 +207,7 @@ package actor RunExecutor {
             try await recordEvent(.resumed)
         }
         for (node, reason) in setup.unreachableNodes.sorted(by: { $0.key < $1.key })
-        where stateMachine.nodes[node]?.phase == .pending {
+        where stateMachine.run.nodes[node]?.phase == .pending {
             try await recordEvent(.skipped(node: node, because: .unreachable(reason)))
         }
         try await skipUnreachableMachines()
@@ -234,19 +234,19 @@ package actor RunExecutor {
 
     /// The nodes that an abort left cordoned, each with the reason.
     package var nodesLeftCordoned: [(node: String, reason: LocalizableMessage)] {
-        stateMachine.nodes.sorted { $0.key < $1.key }.compactMap { name, progress in
+        stateMachine.run.nodes.sorted { $0.key < $1.key }.compactMap { name, progress in
             progress.isCordoned ? progress.remark.map { (name, $0) } : nil
         }
     }
 
     /// The name of the gate (a configured health check) that stopped the run, with the reason. Nil if no gate stopped
     /// the run.
-    package var failedGate: LocalizableMessage? { stateMachine.recorded.failedGate }
+    package var failedGate: LocalizableMessage? { stateMachine.run.recorded.failedGate }
 
-    package var recordedRun: RecordedRun { stateMachine.recorded }
+    package var recordedRun: RecordedRun { stateMachine.run.recorded }
 
     /// The nodes that this run has cordoned at present.
-    package var cordonedNodes: [String] { stateMachine.recorded.cordonedNodes }
+    package var cordonedNodes: [String] { stateMachine.run.recorded.cordonedNodes }
 
     // MARK: The loop
 
@@ -265,7 +265,7 @@ package actor RunExecutor {
     }
 
     private func loop(in group: inout DiscardingTaskGroup) async throws -> RunFinalStatus {
-        start = RunStatus.ProgressAtStartOrResume(at: time.now, done: stateMachine.nodeCounts().done)
+        start = RunStatus.ProgressAtStartOrResume(at: time.now, done: stateMachine.run.nodeCounts.done)
         var pending = stateMachine.handle(.tick, at: time.now)
         while true {
             completeStartFirstMoves(in: &group)
@@ -279,7 +279,7 @@ package actor RunExecutor {
             guard let inputs = await inputQueue.takeAll(after: waitForPendingInputs) else { throw CancellationError() }
             for input in inputs { try await handleInput(input) }
             checkServerSpeed()
-            if stateMachine.stopReason == nil, await journal.isLowOnSpace {
+            if stateMachine.run.stopReason == nil, await journal.isLowOnSpace {
                 try await recordEvent(
                     .drifted(reason: "the disk of the state folder is full: make room there, and go on")
                 )
@@ -318,12 +318,12 @@ package actor RunExecutor {
                     }
                     if case .halted = wanted { try await reportMissingNodes() }
                     hasRecorded = true
-                case .conclude(let conclusion): return stateMachine.conclusion ?? conclusion
+                case .conclude(let conclusion): return stateMachine.run.conclusion ?? conclusion
                 case .recheckPermission(let name): waitingSteps.removeValue(forKey: name)?.finish()
                 case .wake(let instant): scheduleTick(at: instant, in: &group)
                 default:
                     if unsaved.mustBeSaved(before: effect) { try await saveUnsavedEvents() }
-                    if effect.isMutating, stateMachine.attempts(of: effect) == nil {
+                    if effect.isMutating, stateMachine.run.attempts(of: effect) == nil {
                         try await journal.recordIntent(effect, run: setup.run.id, at: time.now)
                     }
                     group.addTask { await tryOrLog { try await self.performAndEnqueue(effect) } }
@@ -331,7 +331,7 @@ package actor RunExecutor {
             }
             effects = hasRecorded ? stateMachine.handle(.tick, at: time.now) : []
         }
-        return stateMachine.conclusion
+        return stateMachine.run.conclusion
     }
 
     /// Sets a timer that wakes the state machine at `instant`, unless an earlier timer is already set.
@@ -393,7 +393,7 @@ package actor RunExecutor {
 
     private func recordReadiness(of node: Node) async throws {
         guard setup.showsWaitReasons else { return }
-        let inMaintenance = stateMachine.nodes[node.name].map { $0.isCordoned && !$0.isUntouched } ?? false
+        let inMaintenance = stateMachine.run.nodes[node.name].map { $0.isCordoned && !$0.isUntouched } ?? false
         if let event = readiness.event(for: node, inMaintenance: inMaintenance) { try await recordEvent(event) }
     }
 
@@ -405,7 +405,7 @@ package actor RunExecutor {
         try await journal.record(event, run: setup.run.id, at: instant)
         applyToState(TimestampedRunEvent(at: instant, event: event))
         if setup.showsWaitReasons {
-            let changes = conditions.apply(event, at: instant, in: stateMachine)
+            let changes = conditions.apply(event, at: instant, in: stateMachine.run.recorded)
             if !changes.isEmpty { report(.conditions(changes)) }
         }
         try await saveSharedState(event, at: instant)
@@ -419,7 +419,7 @@ package actor RunExecutor {
     }
 
     private func applyToState(_ entry: TimestampedRunEvent) {
-        if store != nil { checkpoint.add(entry, to: stateMachine.recorded) }
+        if store != nil { checkpoint.add(entry, to: stateMachine.run.recorded) }
         readiness.apply(entry.event)
         trackAdmittedEviction(entry.event)
         stateMachine.apply(entry.event, at: entry.at)

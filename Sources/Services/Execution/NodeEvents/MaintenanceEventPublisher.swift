@@ -64,7 +64,7 @@ private final class WorkloadEventDeduplicator: Sendable {
     private let isLargeRun = Mutex(false)
     private let notified = Mutex<[WorkloadID: (nodes: Set<String>, at: Instant)]>([:])
 
-    func setNodeCount(_ count: Int) { isLargeRun.withLock { $0 = count >= RunStateMachine.nodesOfLargeRun } }
+    func setNodeCount(_ count: Int) { isLargeRun.withLock { $0 = count >= RunView.nodesOfLargeRun } }
 
     func isDue(_ workload: WorkloadID, on node: String, at now: Instant) -> Bool {
         let isLarge = isLargeRun.withLock { $0 }

@@ -30,32 +30,32 @@ struct MaintenanceNodeConditionTracker {
 
     /// Updates the node conditions for one event of the run.
     ///
-    /// - Parameter stateMachine: the state of the run after the event.
+    /// - Parameter recorded: the state of the run after the event.
     /// - Returns: the new conditions, only for the nodes that have a change.
     mutating func apply(
         _ event: RunEvent,
         at instant: Instant,
-        in stateMachine: RunStateMachine
+        in recorded: RecordedRun
     ) -> [String: [MaintenanceNodeCondition]] {
         refusals.apply(event)
         let nodes: [String]
         if let node = event.node, !event.endsWorkOnNode {
             nodes = [node]
         } else {
-            estimateStartTimes(from: instant, in: stateMachine)
-            nodes = Array(Set(stateMachine.nodes.keys).union(shown.keys))
+            estimateStartTimes(from: instant, in: recorded)
+            nodes = Array(Set(recorded.nodes.keys).union(shown.keys))
         }
         var changes: [String: [MaintenanceNodeCondition]] = [:]
         for node in nodes {
-            let current = conditions(of: node, in: stateMachine)
+            let current = conditions(of: node, in: recorded)
             if current != shown[node, default: []] { changes[node] = current }
             shown[node] = current.isEmpty ? nil : current
         }
         return changes
     }
 
-    private func conditions(of node: String, in stateMachine: RunStateMachine) -> [MaintenanceNodeCondition] {
-        guard let progress = stateMachine.nodes[node] else { return [] }
+    private func conditions(of node: String, in recorded: RecordedRun) -> [MaintenanceNodeCondition] {
+        guard let progress = recorded.nodes[node] else { return [] }
         guard progress.isCordoned else {
             return startTimes[node].map { [condition(.planned, "begins at about \($0.textToTheMinute) or earlier")] }
                 ?? []
@@ -86,18 +86,18 @@ struct MaintenanceNodeConditionTracker {
 
     /// Estimates the latest start time of the maintenance for each of the next nodes. Assumes that every wave takes its
     /// maximum time.
-    private mutating func estimateStartTimes(from now: Instant, in stateMachine: RunStateMachine) {
+    private mutating func estimateStartTimes(from now: Instant, in recorded: RecordedRun) {
         let earlier = startTimes
         startTimes = [:]
-        guard stateMachine.conclusion == nil, stateMachine.stopReason == nil else { return }
-        let (spec, present) = (stateMachine.spec, stateMachine.waveIndex)
+        guard recorded.conclusion == nil, recorded.stopReason == nil else { return }
+        let (spec, present) = (recorded.spec, recorded.waveIndex)
         var start = now
         for wave in spec.waves.dropFirst(present) {
             let maintenanceTimes = wave.nodes.map { spec.expected.maintenanceByNode[$0] ?? spec.expected.maintenance }
             let time = (maintenanceTimes.max() ?? .zero) + spec.expected.round * max(1, wave.rounds)
             if !spec.windows.isAlwaysOpen { start = spec.windows.earliestStart(for: time, from: start) ?? start }
             for node in wave.nodes
-            where stateMachine.nodes[node].map({ [.pending, .admitted].contains($0.phase) }) == true {
+            where recorded.nodes[node].map({ [.pending, .admitted].contains($0.phase) }) == true {
                 if startTimes.count == Self.maxPlannedNodes { return }
                 let published = earlier[node].flatMap {
                     abs($0.since(start).seconds) < Self.minStartTimeChange.seconds ? $0 : nil

@@ -68,7 +68,7 @@ extension Plan {
         )
         spec.startsWithOneNode = true
         spec.testGroups = TestGroups(PlannedChanges(of: self, in: cluster), nodes: nodes)
-        return RunStateMachine(spec).timeForCurrentWave(in: cluster)
+        return WindowWaits.timeForCurrentWave(in: cluster, RunView(spec))
     }
 }
 

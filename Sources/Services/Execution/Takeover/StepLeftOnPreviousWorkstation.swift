@@ -55,7 +55,7 @@ private struct UnfinishedPlaybookSteps {
     private let playbook: Playbook
     private let events: [RunEvent]
     private let stepNames: [String: [String]]
-    private let stateMachine: RunStateMachine
+    private let view: RunView
 
     init?(in state: RunStateStoredInCluster, of plan: Plan) throws {
         guard let embedded = plan.playbook, !state.isOver else { return nil }
@@ -63,15 +63,15 @@ private struct UnfinishedPlaybookSteps {
         let history = state.replayEvents
         let lists = history.compactMap(\.event.session).last?.steps ?? []
         let names = Dictionary(lists.flatMap { list in list.nodes.map { ($0, list.steps) } }) { $1 }
-        var stateMachine = RunStateMachine(RunStateMachineConfiguration(waves: plan.waves, steps: names))
-        for entry in history { stateMachine.apply(entry.event, at: entry.at) }
-        (self.plan, self.playbook, self.stateMachine) = (plan, playbook, stateMachine)
+        var view = RunView(RunStateMachineConfiguration(waves: plan.waves, steps: names))
+        for entry in history { view.apply(entry.event, at: entry.at) }
+        (self.plan, self.playbook, self.view) = (plan, playbook, view)
         (events, stepNames) = (history.map(\.event), names)
     }
 
     /// The steps that might still be running, for each node: its next step, or the step that is being undone.
     var stepsOfNodes: [Step] {
-        var indexByNode = stateMachine.nodes.filter { $0.value.phase == .inMaintenance }.mapValues(\.stepsDone)
+        var indexByNode = view.nodes.filter { $0.value.phase == .inMaintenance }.mapValues(\.stepsDone)
         var undoing: [String: Int] = [:]
         for event in events {
             if case .undoing(let node, let step) = event { undoing[node] = step }
@@ -89,7 +89,7 @@ private struct UnfinishedPlaybookSteps {
     var stepsOfTasks: [Step] {
         let lastSession = events.suffix(from: events.lastIndex { $0.session != nil } ?? 0)
         return plan.tasks.compactMap { task -> Step? in
-            let progress = stateMachine.recorded.progress(of: task)
+            let progress = view.recorded.progress(of: task)
             let hasFailed = lastSession.contains { if case .taskFailed(task, _) = $0 { true } else { false } }
             guard progress.startedAt != nil, !progress.hasEnded, !hasFailed else { return nil }
             let steps =
@@ -103,7 +103,7 @@ private struct UnfinishedPlaybookSteps {
     /// the run cordons a node, assume that all of them are running.
     var preparations: [Step] {
         let hasCordoned = events.contains { if case .cordoned = $0 { true } else { false } }
-        if hasCordoned || stateMachine.conclusion != nil { return [] }
+        if hasCordoned || view.conclusion != nil { return [] }
         return playbook.stages.flatMap(\.prepare).map { (nil, $0) }
     }
 }

@@ -54,7 +54,7 @@ package enum ManualDrainHistory {
         for record in (await tryOrLog({ try await drains.runs() }) ?? []).prefix(maxRecords) {
             guard let history = await tryOrLog({ try await RunHistory.read(record, from: drains, isLast: false) }),
                 let node = history.plan.waves.first?.nodes.first, seen.insert(node).inserted,
-                history.stateMachine.recorded.cordonedNodes.contains(node)
+                history.recorded.cordonedNodes.contains(node)
             else { continue }
             open.append((node, record, !history.timeline.isCordonOnly))
         }

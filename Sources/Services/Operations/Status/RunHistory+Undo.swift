@@ -13,15 +13,15 @@ extension RunHistory {
     ///
     /// The journal has only the names of a node's steps, so their `undo` scripts come from the playbook in the plan.
     func recordedRunWithUndoScripts() throws -> RecordedRun {
-        guard let stored = plan.playbook else { return stateMachine.recorded }
+        guard let stored = plan.playbook else { return recorded }
         let playbook = try Playbook.load(file: stored.file, text: stored.text)
         let stepsOfRoles = playbook.roles.map { playbook.steps(for: $0) }
-        let undoableSteps = stateMachine.spec.steps.mapValues { names in
+        let undoableSteps = recorded.spec.steps.mapValues { names in
             // The journal does not have the node's role. If several roles have these names, each one needs the script.
             let candidates = stepsOfRoles.filter { $0.map(\.name) == names }
             return Set(names.indices.filter { index in candidates.allSatisfy { $0[index].isUndoable } })
         }
-        var replayed = RunStateMachine(replaying: plan, undoableSteps: undoableSteps)
+        var replayed = RunView(replaying: plan, undoableSteps: undoableSteps)
         for entry in events { replayed.apply(entry.event, at: entry.at) }
         return replayed.recorded
     }

@@ -23,7 +23,7 @@ package struct RunHistory: Sendable {
     package var record: RunMetadata { timeline.record }
     package var plan: Plan { timeline.plan }
     package var events: [TimestampedRunEvent] { timeline.events }
-    package var stateMachine: RunStateMachine { timeline.stateMachine }
+    package var recorded: RecordedRun { timeline.recorded }
     package var state: RunState { timeline.state }
 
     /// Reads the events of one run from the journal, and the live status if a process is executing the run.
@@ -99,14 +99,14 @@ package struct RunHistory: Sendable {
 
     /// The reason why the run has stopped, is stopping or is waiting. Nil if the run continues as planned.
     package var reason: LocalizableMessage? {
-        if stateMachine.conclusion != nil { return timeline.reason }
+        if recorded.conclusion != nil { return timeline.reason }
         return timeline.reason ?? status?.wait?.reason
-            ?? (stateMachine.recorded.isAdmitted || status?.task != nil ? nil : stateMachine.recorded.pauseReason)
+            ?? (recorded.isAdmitted || status?.task != nil ? nil : recorded.pauseReason)
     }
 
     /// Describes the state of each node.
     package var nodeStatusText: NodeStatusText {
-        NodeStatusText(stateMachine, reason: reason, isRunning: timeline.hasProcess)
+        NodeStatusText(recorded, reason: reason, isRunning: timeline.hasProcess)
     }
 
     /// SHA-256 of the plan.
@@ -117,7 +117,7 @@ package struct RunHistory: Sendable {
         switch state {
         case .running: commands.pause
         case .stopping, .aborting, .aborted, .finished: nil
-        case .crashed where stateMachine.isAborting: commands.abort
+        case .crashed where recorded.isAborting: commands.abort
         case .paused where timeline.awaitsWindow: commands.pause
         case .paused, .halted, .crashed: commands.resume
         }

@@ -59,7 +59,7 @@ extension RunStatusReport {
         in history: RunHistory
     ) -> LocalizableMessage {
         let summary = timeline.summary
-        let progress = history.stateMachine.recorded.progress(of: timeline.task)
+        let progress = history.recorded.progress(of: timeline.task)
         if let user = progress.skippedBy, !progress.hasEnded { return "\(user) wants the run to continue without it" }
         switch summary.state {
         case .failed, .skipped: return summary.reason ?? ""

@@ -183,7 +183,7 @@ package struct RunStatusReport: Encodable {
         manuallyDrained = drained.map {
             ManuallyDrainedNode(node: $0.node, who: $0.user, at: "\($0.at)", wasDrained: $0.wasDrained)
         }
-        let stateMachine = history.stateMachine
+        let recorded = history.recorded
         run = history.record.id
         cluster = history.record.cluster
         state = history.state
@@ -193,10 +193,10 @@ package struct RunStatusReport: Encodable {
         startedAt = "\(history.record.startedAt)"
         startedBy = history.record.startedBy
         plan = history.planDigest
-        (wave, waves) = stateMachine.recorded.waveNumbers
+        (wave, waves) = recorded.waveNumbers
         nodes = Self.entries(history, commands)
-        versionStep = stateMachine.recorded.versionStep
-        (isAborting, testedChanges) = (stateMachine.isAborting, stateMachine.recorded.testedChanges)
+        versionStep = recorded.versionStep
+        (isAborting, testedChanges) = (recorded.isAborting, recorded.testedChanges)
         (nodeOfLastUndo, suspectSteps) = (history.timeline.processes.nodeOfLastUndo, SuspectSteps(of: history))
         isDelayed = history.status.map { $0.isDelayed(at: $0.at) } ?? false
         let taskEntries = Self.taskEntries(history)
@@ -225,21 +225,21 @@ package struct RunStatusReport: Encodable {
 
     /// Returns an entry for each node, in the order of the waves.
     private static func entries(_ history: RunHistory, _ commands: SuggestedCommands) -> [NodeEntry] {
-        let stateMachine = history.stateMachine
+        let recorded = history.recorded
         let explanation = history.nodeStatusText
         let live = Dictionary(
             (history.status?.nodes ?? []).map { ($0.node, $0) },
             uniquingKeysWith: { _, last in last }
         )
         let now = history.status?.at ?? Instant(milliseconds: 0)
-        let order = Dictionary(zip(stateMachine.spec.waves.flatMap(\.nodes), 0...)) { first, _ in first }
+        let order = Dictionary(zip(recorded.spec.waves.flatMap(\.nodes), 0...)) { first, _ in first }
         let nodes = history.timeline.nodes.map { ($0, $0.place.progress.plannedWave ?? $0.place.wave) }.sorted {
             ($0.1, order[$0.0.name] ?? .max, $0.0.name) < ($1.1, order[$1.0.name] ?? .max, $1.0.name)
         }
         return nodes.map { timeline, wave -> NodeEntry in
             let (node, progress) = (timeline.name, timeline.place.progress)
             // `evenkeel uncordon` can come after the end of the run.
-            let isCordoned = stateMachine.nodes[node]?.isCordoned == true
+            let isCordoned = recorded.nodes[node]?.isCordoned == true
             let failedStep = timeline.stepTimes.last.flatMap { $0.report.outcome == .failed ? $0.report : nil }
             // Use the node's live status only if its phase matches the journal. Otherwise the live status might be
             // outdated.
@@ -249,7 +249,7 @@ package struct RunStatusReport: Encodable {
                 wave: wave,
                 phase: progress.phase,
                 stepsDone: progress.stepsDone,
-                steps: stateMachine.spec.steps[node, default: []].count,
+                steps: recorded.spec.steps[node, default: []].count,
                 cordoned: isCordoned,
                 since: progress.phaseStartedAt.milliseconds == 0 ? nil : "\(progress.phaseStartedAt)",
                 explanation: present?.runningStep?.text(at: now) ?? present?.wait?.reason ?? explanation.text(of: node),
@@ -262,7 +262,7 @@ package struct RunStatusReport: Encodable {
             if let rollback = timeline.rollback { (entry.isRolledBack, entry.explanation) = (true, rollback) }
             entry.mayHang = present?.mayHang(at: now) == true
             entry.wasUncordonedAfterSkip = progress.phase == .skipped && !progress.isUntouched && !isCordoned
-            entry.isRequired = stateMachine.recorded.isRequired(node)
+            entry.isRequired = recorded.isRequired(node)
             if progress.phase == .failed {
                 entry.next = entry.output == nil ? commands.history(of: node) : commands.logs(of: node)
             } else if progress.isSkippedAndCordoned, isCordoned {

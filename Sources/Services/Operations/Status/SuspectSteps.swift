@@ -30,7 +30,7 @@ package struct SuspectSteps: Sendable {
 
     /// Nil if no step is suspect, or if the run does not wait for a user.
     init?(of history: RunHistory) {
-        let run = history.stateMachine.recorded
+        let run = history.recorded
         // The playbook is parsed only if it is needed, because the board reads the status again and again.
         guard history.isStopped, history.allowsUndo, SuspectSteps(of: run) != nil,
             let runWithScripts = tryOrLog({ try history.recordedRunWithUndoScripts() })

@@ -13,7 +13,7 @@ struct SiteLosses {
 extension SiteLosses {
     /// Compares the workloads with the baseline of the order's run.
     mutating func addWorkloads(of cluster: Cluster, after run: RunHistory) {
-        for (id, isDown) in run.stateMachine.lostWorkloads(in: cluster) {
+        for (id, isDown) in run.timeline.view.lostWorkloads(in: cluster) {
             if isDown { down.insert(id.reportedName) } else { degraded.insert(id.reportedName) }
         }
     }
@@ -28,7 +28,7 @@ extension SiteLosses {
         includesEnded: Bool
     ) {
         func key(_ probe: AvailabilityReport.ProbeStatistics) -> String { "\(probe.workload) \(probe.name)" }
-        let baseline = run.stateMachine.recorded
+        let baseline = run.recorded
         let workloads = Set(baseline.healthyPodsAtWaveStart.filter { $0.value > 0 }.keys.map(\.reportedName))
         let measured = (before?.probes ?? []).filter { $0.outages.isEmpty && $0.figures.secondsObserved > 0 }
         let probes = Set((baseline.baseline?.services ?? []).map(\.name) + measured.map(key))

@@ -16,7 +16,7 @@ struct FakeJournaledRun {
     var window: SimulatedMaintenanceWindow?
     private(set) var timeline: RunTimeline
     /// The state that results from replaying `events`.
-    private(set) var rollout: RunStateMachine
+    private(set) var rollout: RunView
     /// True if the state folder has the journal. Otherwise `events` come from the copy in the cluster.
     var isLocal = true
     private var lastSummary: (isAtWork: Bool, summary: UnattendedRunSummary)?
@@ -49,7 +49,7 @@ struct FakeJournaledRun {
         )
         timeline = RunTimeline(RunMetadata(id: id, startedAt: start, startedBy: "", cluster: "", plan: ""), plan)
         (self.id, self.entry, playbook, self.outline, rollout) = (
-            id, entry.name, entry.playbook, outline, RunStateMachine(outline)
+            id, entry.name, entry.playbook, outline, RunView(outline)
         )
     }
 
@@ -75,7 +75,7 @@ struct FakeJournaledRun {
     /// API was never saved there.
     mutating func loseJournal() {
         guard isLocal else { return }
-        var (digest, state) = (RunCheckpoint(), RunStateMachine(outline))
+        var (digest, state) = (RunCheckpoint(), RunView(outline))
         for entry in events {
             if case .halted(_, .clusterUnreachable) = entry.event { continue }
             digest.add(entry, to: state.recorded)
@@ -84,8 +84,8 @@ struct FakeJournaledRun {
         let start = events[0].at
         let record = RunMetadata(id: id, startedAt: start, startedBy: "", cluster: "", plan: "")
         let copy = RunStateStoredInCluster(run: record, holder: "", user: "", savedAt: start)
-        (timeline, rollout, isLocal) = (RunTimeline(timeline.record, timeline.plan), RunStateMachine(outline), false)
-        for entry in copy.withWaves(of: state, planned: outline.waves).withCheckpoint(digest).replayEvents {
+        (timeline, rollout, isLocal) = (RunTimeline(timeline.record, timeline.plan), RunView(outline), false)
+        for entry in copy.withWaves(of: state.recorded, planned: outline.waves).withCheckpoint(digest).replayEvents {
             append(entry)
         }
     }

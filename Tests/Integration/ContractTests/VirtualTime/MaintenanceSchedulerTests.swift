@@ -182,7 +182,7 @@ struct MaintenanceSchedulerTests {
         while let next = site.nextMoment {
             site.advance(to: next)
             // Older releases recorded a signal as a pause by the user.
-            if site.process?.rollout.nodes["node-a"]?.stepsDone == 1 { site.askToStop(.signal) }
+            if site.process?.rollout.run.nodes["node-a"]?.stepsDone == 1 { site.askToStop(.signal) }
         }
         site.folderRecord = UnattendedMaintenanceState()
         site.folderRecord?.wasRunning = isAtWork ? true : nil

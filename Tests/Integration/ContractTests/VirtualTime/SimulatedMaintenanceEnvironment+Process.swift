@@ -167,7 +167,7 @@ extension SimulatedMaintenanceEnvironment {
             setCordon(of: name, false)
             inputs = [.clusterChanged(.node(node(name)))]
         case .runStep(let name, _, _):
-            checker.noteWork(process?.rollout.stopReason == nil ? .step : .stepWhileStopping, on: name, by: worker)
+            checker.noteWork(process?.rollout.run.stopReason == nil ? .step : .stepWhileStopping, on: name, by: worker)
             (time, inputs) = (traits.stepTime, [.stepStarted(node: name)])
         default: break
         }
@@ -180,9 +180,9 @@ extension SimulatedMaintenanceEnvironment {
         guard let entry = run?.entry, let worker = process?.worker else { return [] }
         switch effect {
         case .validateWave(let wave):
-            return process?.rollout.stopReason == nil ? [.waveAdmitted(wave: wave, healthy: [])] : []
+            return process?.rollout.run.stopReason == nil ? [.waveAdmitted(wave: wave, healthy: [])] : []
         case .validateEarlyStart(let nodes, _):
-            return process?.rollout.stopReason == nil ? [.startedEarly(node: nodes[0], healthy: [])] : []
+            return process?.rollout.run.stopReason == nil ? [.startedEarly(node: nodes[0], healthy: [])] : []
         case .checkGate(let gate, let place):
             guard has(.alarm) else { return [.gatePassed(gate: gate, point: place)] }
             checker.noteStop(isOnlyInFolder: false)

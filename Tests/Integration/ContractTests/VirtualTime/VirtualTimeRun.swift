@@ -84,7 +84,7 @@ struct VirtualTimeRun {
     }
 
     private var finishedNodes: Set<String> {
-        Set(machine.nodes.filter { [.returned, .recovered].contains($0.value.phase) }.keys)
+        Set(machine.run.nodes.filter { [.returned, .recovered].contains($0.value.phase) }.keys)
     }
 
     private static func byName(_ nodes: [String], _ size: Int) -> [Wave] {
@@ -128,7 +128,7 @@ struct VirtualTimeRun {
         for _ in 0..<min(steps, users == nil ? 4000 : 200_000) {
             let choice = switchesOver ? finishedNodes : []
             users?.update(at: &cluster, choice: choice)
-            if let conclusion = machine.conclusion {
+            if let conclusion = machine.run.conclusion {
                 switch conclusion {
                 case .finished: return .finished
                 case .halted(let reason): return .halted(reason.description)
@@ -238,7 +238,8 @@ struct VirtualTimeRun {
             return []
         case .recordBaseline: return [.baselineRecorded(baseline: RunBaseline())]
         case .compareMachine(let node): return [.machineCompared(node: node, changes: [], hasPassed: true)]
-        case .retestNode(let node): return [.firstNodeTested(node: node, pod: machine.servingPod(on: node)?.id)]
+        case .retestNode(let node):
+            return [.firstNodeTested(node: node, pod: PodStartCheck.servingPod(on: node, in: machine.run)?.id)]
         case .runProbePod(let node):
             // Every second node has no probe pod, so its first regular pod proves that pods can start.
             let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)
@@ -246,7 +247,7 @@ struct VirtualTimeRun {
         case .runTask(let task): return [.taskFinished(task: task)]
         case .record(let event): return [event]
         case .rebalance(let mayMove):
-            if let event = machine.nextRelocation(mayMove: mayMove) { return [event] }
+            if let event = Rebalancing.nextRelocation(mayMove: mayMove, in: machine.run) { return [event] }
             take(machine.handle(.dropped(effect), at: cluster.now))
             return []
         case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode,
@@ -264,7 +265,7 @@ struct VirtualTimeRun {
 
     /// Starts one node early, if fewer than two nodes are cordoned.
     private mutating func startEarly(_ nodes: [String]) -> [RunEvent] {
-        guard machine.recorded.cordonedNodes.count < 2, let node = nodes.first else {
+        guard machine.run.recorded.cordonedNodes.count < 2, let node = nodes.first else {
             take(machine.handle(.noEarlyStart, at: cluster.now))
             return []
         }
@@ -357,7 +358,7 @@ struct VirtualTimeRun {
     }
 
     /// The nodes that the run has recorded as cordoned.
-    var recordedCordons: [String] { machine.recorded.cordonedNodes }
+    var recordedCordons: [String] { machine.run.recorded.cordonedNodes }
     var waves: [Wave] { outline.waves }
     var plannedNodes: [String] { waves.flatMap(\.nodes) }
     var events: [TimestampedRunEvent] { journal.map { TimestampedRunEvent(at: $0.at, event: $0.event) } }

@@ -66,7 +66,7 @@ struct JournalReaders {
             compare("the phase of \(node.node)", [node.phase, report.nodes.first { $0.node == node.node }?.state])
             let isMaintained =
                 [.returned, .recovered].contains(node.phase) && !node.isRolledBack
-                && history.stateMachine.recorded.laterWaves[node.node]?.version == nil
+                && history.recorded.laterWaves[node.node]?.version == nil
             compare("\(node.node) is done", [isMaintained, scheduler.doneNodes.contains(node.node)])
             if node.cordoned, node.phase != .skipped {
                 compare("\(node.node) is cordoned", [true, scheduler.cordonedNodes.contains(node.node)])

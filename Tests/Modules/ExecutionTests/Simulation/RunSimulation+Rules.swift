@@ -44,7 +44,7 @@ extension RunSimulation {
             if conclusion.whyHalted == "" { change { $0.brokenRules.append("a halt has no reason") } }
             // A run that was only asked to pause may not have seen the harm yet.
             let events = state.disks[machine, default: []].compactMap(\.event)
-            if RunStateMachine(outline, after: events).recorded.haltCode?.isPlanned != true {
+            if RunView(outline, after: events).recorded.haltCode?.isPlanned != true {
                 change { $0.checkHarmedNodes(wantsUndo: outline.undoesFailures) }
             }
             return conclusion
@@ -59,7 +59,7 @@ extension RunSimulation {
 
     private func checkFinishedWork(on machine: String) {
         let events = state.disks[machine, default: []].compactMap(\.event)
-        let run = RunStateMachine(outline, after: events)
+        let run = RunView(outline, after: events)
         let nodes = run.nodes.filter { [.returned, .recovered].contains($0.value.phase) }.keys.sorted()
         let tasks = outline.tasks.filter { events.contains(.taskFinished(task: $0)) }.map(\.name)
         change { state in
@@ -88,12 +88,12 @@ extension RunSimulation {
         }
         let (own, taken) = (resumed(after: journal), resumed(after: copy))
         var differences: [String] = []
-        func compare<Fact: Equatable>(_ name: String, _ fact: (RunStateMachine) -> Fact) {
+        func compare<Fact: Equatable>(_ name: String, _ fact: (RunView) -> Fact) {
             if fact(own) != fact(taken) { differences.append("\(name) is \(fact(taken)), not \(fact(own))") }
         }
         compare("the baseline") { $0.recorded.baseline }
         compare("the remaining waves") { $0.spec.waves.dropFirst($0.waveIndex).map(\.nodes) }
-        compare("the node under test") { $0.nodeUnderTest }
+        compare("the node under test") { PlaybookTest.nodeUnderTest(in: $0) }
         for node in own.nodes.keys.sorted() {
             compare("the phase of \(node)") { $0.nodes[node]?.phase }
             if own.nodes.count <= 16 { compare("the baseline of \(node)") { $0.recorded.nodeBaselines[node] } }
@@ -104,8 +104,8 @@ extension RunSimulation {
         change { $0.brokenRules.append("a takeover has other facts: \(differences.joined(separator: "; "))") }
     }
 
-    private func resumed(after events: [TimestampedRunEvent]) -> RunStateMachine {
-        var run = RunStateMachine(outline)
+    private func resumed(after events: [TimestampedRunEvent]) -> RunView {
+        var run = RunView(outline)
         for entry in events { run.apply(entry.event, at: entry.at) }
         run.apply(.resumed, at: stage.now)
         return run

@@ -13,7 +13,7 @@ struct RunLogFormatter {
     /// "trial" for a reversible upgrade (`--trial`), "rollback" for its rollback, and otherwise nil.
     private let trialLabel: String?
     /// The run so far, and the nodes of each planned wave. Nil unless the formatter follows a run.
-    private var followed: (run: RunStateMachine, waves: [Int: Set<String>])?
+    private var followed: (run: RunView, waves: [Int: Set<String>])?
     /// The nodes on which a step has been undone since their cordon, and none has run afterwards.
     private var undoneNodes: Set<String> = []
     /// How often each check was skipped for one kind of reason.
@@ -41,7 +41,7 @@ struct RunLogFormatter {
 
     /// Lets the lines say what has become of the nodes. Pass each event to ``record(_:)`` before it is formatted.
     mutating func follow(_ plan: Plan) {
-        followed = (RunStateMachine(replaying: plan), Dictionary(plan.waves.map { ($0.number, Set($0.nodes)) }) { $1 })
+        followed = (RunView(replaying: plan), Dictionary(plan.waves.map { ($0.number, Set($0.nodes)) }) { $1 })
     }
 
     mutating func record(_ entry: TimestampedRunEvent) {

@@ -167,7 +167,7 @@ actor RunProgressDisplay {
 
     private func repeatsItself(_ update: RunProgressUpdate) -> Bool {
         guard verbosity != .verbose, case .event(let event, let instant) = update else { return false }
-        let isLarge = progressTable?.status.total ?? 0 >= RunStateMachine.nodesOfLargeRun
+        let isLarge = progressTable?.status.total ?? 0 >= RunView.nodesOfLargeRun
         return isLarge && refusals.isRecent(event, at: instant) || refusals.repeats(event)
     }
 

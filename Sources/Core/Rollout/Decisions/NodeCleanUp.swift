@@ -1,0 +1,132 @@
+import ClusterModel
+
+/// Returns the nodes whose maintenance does not end normally: failed nodes, and the nodes of an aborted run. Their steps
+/// are undone where that is wanted and possible, and a node is uncordoned only if it is fit.
+enum NodeCleanUp {
+    /// Returns nil if nothing is left to do for the failed node. A changed node then stays cordoned for inspection.
+    static func cleanUpFailedNode(
+        _ node: String,
+        _ progress: NodeProgress,
+        _ cluster: WatchedClusterCache,
+        in run: RunView
+    ) -> Decision? {
+        if let isolation = NodeIsolation.isolate(node, progress, cluster, in: run) { return isolation }
+        if let wait = waitForRunningAction(on: node, progress, cluster, in: run) { return wait }
+        // The remark says why an earlier part of this clean-up has given the node up.
+        guard progress.failure?.phase != .returning, progress.remark == nil, progress.isCordoned else { return nil }
+        let undoes = run.recorded.wantsUndo(on: node)
+        guard progress.isUntouched else {
+            guard undoes, run.recorded.stepWithoutUndo(on: node) == nil, run.pendingSkips[node] == nil,
+                run.spec.returnsNodes || !progress.isMaintained
+            else { return nil }
+            return undoLastStep(on: node, progress, in: run)
+        }
+        // A step that has undone itself after its failure leaves the node unchanged too.
+        if progress.hasFailedInService || progress.isStepUndone && !undoes { return nil }
+        if let unfit = awaitFitnessIfNeeded(of: node, cluster, in: run) {
+            return run.wantsChecks(on: node) ? unfit : nil
+        }
+        return act(.uncordon(node: node), progress)
+    }
+
+    static func rollBack(
+        _ node: String,
+        _ progress: NodeProgress,
+        _ cluster: WatchedClusterCache,
+        in run: RunView
+    ) -> Decision {
+        if let wait = waitForRunningAction(on: node, progress, cluster, in: run) { return wait }
+        if progress.hasFailedInService, !progress.isCordoned { return act(.cordon(node: node), progress) }
+        if let reason = reasonToStayCordoned(node, progress, cluster, in: run) {
+            return .record(.leftCordoned(node: node, reason: reason))
+        }
+        guard progress.isMaintained || progress.isUntouched else { return undoLastStep(on: node, progress, in: run) }
+        return awaitFitnessIfNeeded(of: node, cluster, in: run)
+            ?? (progress.isMaintained ? run.session.gates.awaitGates(beforeReturnOf: node, in: run) : nil)
+            ?? act(.uncordon(node: node), progress)
+    }
+
+    /// Returns why an abort leaves the node cordoned without any check.
+    private static func reasonToStayCordoned(
+        _ node: String,
+        _ progress: NodeProgress,
+        _ cluster: WatchedClusterCache,
+        in run: RunView
+    ) -> LocalizableMessage? {
+        if !run.spec.returnsNodes, progress.isMaintained { return "it has left service for good" }
+        guard let liveNode = cluster.node(node) else { return nil }
+        if let reason = run.pendingSkips[node] { return reason.text }
+        if let workload = progress.failedWorkload { return "a pod of \(workload) has failed there" }
+        // No check of a cordoned node can show that such a fault is gone.
+        if progress.hasFailedInService, let failure = progress.failure { return failure.reason }
+        if progress.isMaintained { return nil }
+        if progress.isUntouched, !liveNode.ready, !run.recorded.needsChecks(node) { return "it is not Ready" }
+        return run.recorded.stepWithoutUndo(on: node)
+    }
+
+    private static func awaitFitnessIfNeeded(
+        of node: String,
+        _ cluster: WatchedClusterCache,
+        in run: RunView
+    ) -> Decision? {
+        run.spec.returnsNodes && run.recorded.needsChecks(node)
+            ? NodeFitness.awaitFitness(of: node, cluster, in: run) : nil
+    }
+
+    private static func undoLastStep(on node: String, _ progress: NodeProgress, in run: RunView) -> Decision {
+        guard progress.hasFailedInService, let pods = run.podsToLeave(node), pods > 0,
+            run.cluster?.node(node)?.ready == true
+        else {
+            if let reason = run.session.commands.failedBeforeDrain[node] {
+                return .record(.leftCordoned(node: node, reason: reason))
+            }
+            return run.session.commands.awaitBeforeDrain(of: node, in: run)
+                ?? act(.undoStep(node: node, step: progress.stepsToUndo.last ?? 0), progress)
+        }
+        let since = max(progress.phaseStartedAt, run.recorded.evictedPods[node]?.last?.at ?? progress.phaseStartedAt)
+        let end = run.deadline(for: min(NodeIsolation.isolationTimeout, run.spec.timeouts.drain), since: since)
+        let reason: LocalizableMessage = "its steps are not taken back, because it still has \(pods, "pod")"
+        return .wait(
+            Wait(
+                "its last pods",
+                since: since,
+                deadline: Wait.Deadline(end, then: .leftCordoned(node: node, reason: reason))
+            )
+        )
+    }
+
+    /// A check is repeated until the node is fit, so its wait keeps the deadline.
+    private static func waitForRunningAction(
+        on node: String,
+        _ progress: NodeProgress,
+        _ cluster: WatchedClusterCache,
+        in run: RunView
+    ) -> Decision? {
+        guard run.hasEffectInFlight(node), let effect = run.session.inFlight.effects(on: node).first else { return nil }
+        let isChecking = run.session.inFlight.effects(on: node).allSatisfy(\.isCheck) && run.wantsChecks(on: node)
+        return (isChecking ? NodeFitness.awaitFitness(of: node, cluster, in: run) : nil)
+            ?? Decision(wait: act(effect, progress).wait)
+    }
+
+    /// Returns the action, with a wait that is named after it.
+    private static func act(_ effect: RunEffect, _ progress: NodeProgress) -> Decision {
+        let reason: LocalizableMessage =
+            switch effect {
+            case .undoStep: "its steps are taken back"
+            case .cordon: "its cordon"
+            case .evict, .delete, .evacuate: "its last pods"
+            case .uncordon: "its uncordon"
+            default: "its last action has to end"
+            }
+        return .wait(Wait(reason, since: progress.phaseStartedAt, deadline: nil), doing: [effect])
+    }
+}
+
+extension RunEffect {
+    fileprivate var isCheck: Bool {
+        switch self {
+        case .runProbePod, .compareMachine: true
+        default: false
+        }
+    }
+}
