@@ -54,7 +54,7 @@ struct StateMachineHarness {
     }
 
     @discardableResult mutating func handle(
-        _ input: RunStateMachine.Input,
+        _ input: RunInput,
         after duration: Duration = .zero
     ) -> [RunEffect] {
         now = now + duration

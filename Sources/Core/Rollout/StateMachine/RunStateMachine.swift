@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+import Planning
 
 /// The state machine of a run. It receives events and cluster changes, and returns the next actions, such as evictions.
 ///
@@ -10,41 +10,8 @@ package struct RunStateMachine: Sendable {
 
     package init(_ spec: RunStateMachineConfiguration) { run = RunView(spec) }
 
-    package enum Input: Sendable {
-        /// An event that has been written to the journal.
-        case recorded(RunEvent)
-        /// A check on the live cluster has found that the wave is not safe to start at the moment. `reason` says why.
-        case validationFailed(wave: Int, reason: LocalizableMessage? = nil)
-        /// A check has found that no node can safely start before its planned wave at the moment.
-        case noEarlyStart
-        /// The next playbook step starts on the node. From now on, the step might be half done.
-        case stepStarted(node: String)
-        /// An attempt of the check that this effect makes has not passed.
-        case attemptFailed(RunEffect, FailedAttempt)
-        /// The baseline needs the probe pods and the connections of these nodes.
-        case baselinePlanned(nodes: [String])
-        case nodeMeasured(String)
-        case probePodCreated(node: String, pod: PodID)
-        case podsChecked([PodReachability])
-        case servicesObserved([ServiceObservation: ServiceObservation.Answer], askedAt: Instant)
-        /// The preparation steps of the next task have ended. They might have taken a long time.
-        case taskPrepared
-        /// No script of the task is known to run any more.
-        case scriptEnded(BetweenWavesTask)
-        /// This action was given up before it finished, so no result will arrive for it.
-        case dropped(RunEffect)
-        case observed(Cluster)
-        /// The cluster has changed since the last input.
-        case clusterChanged(ClusterChange)
-        /// The watch is down: changes of the cluster might have been missed since this time.
-        case watchLost(since: Instant)
-        /// The API server answers slowly. The executor repeats this input while that lasts.
-        case serverIsSlow
-        case tick
-    }
-
     /// Applies an input, and returns the effects to perform next.
-    package mutating func handle(_ input: Input, at instant: Instant) -> [RunEffect] {
+    package mutating func handle(_ input: RunInput, at instant: Instant) -> [RunEffect] {
         receive(input, at: instant)
         run.cacheNodeCounts()
         let effects = RuleEvaluator.nextEffects(in: &run)
@@ -63,7 +30,7 @@ package struct RunStateMachine: Sendable {
 
     /// Updates the state for an input, but does not compute the next actions. Use this method if more inputs are
     /// already waiting.
-    package mutating func receive(_ input: Input, at instant: Instant) {
+    package mutating func receive(_ input: RunInput, at instant: Instant) {
         run.advance(to: instant)
         switch input {
         case .recorded(let event): apply(event, at: instant)

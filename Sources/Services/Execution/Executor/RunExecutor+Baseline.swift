@@ -107,7 +107,9 @@ extension RunExecutor {
         var baseline = merged(measured, reach: draft.reach)
         baseline.pods = PodBaseline.podBaseline(in: cluster, stateMachine.run)
         if stateMachine.run.spec.returnsNodes {
-            let services = try await workingServices().union(stateMachine.run.recorded.baseline?.services ?? [])
+            let services = try await nodeChecks.services.workingServices().union(
+                stateMachine.run.recorded.baseline?.services ?? []
+            )
             baseline.services = services.isEmpty ? nil : services.sorted { ($0.name, $0.source) < ($1.name, $1.source) }
         }
         if stateMachine.run.spec.returnsNodes, draft.hasPlannedNodes {
@@ -231,7 +233,7 @@ extension RunExecutor {
         }
         let unreached = Set(results.flatMap(\.pods).map(\.workload)).filter { baseline.workloads[$0] == nil }
         if unreached.isEmpty { return }
-        let names = Self.list(unreached.sorted().map { "\($0)" })
+        let names = LocalizableMessage.list(unreached.sorted().map { "\($0)" })
         try await skip(.connectionsToPods, because: "they could not be made before the maintenance, for \(names)")
     }
 }

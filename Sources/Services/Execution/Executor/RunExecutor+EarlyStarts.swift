@@ -25,7 +25,8 @@ extension RunExecutor {
         if nodes.isEmpty || Set(nodes) == Set(wave.nodes) { return nil }
         return [
             stateMachine.run.recorded.replanEvent(
-                reason: "wave \(wave.number) cannot start yet, so \(Self.list(nodes)) can go first: \(reason)",
+                reason:
+                    "wave \(wave.number) cannot start yet, so \(LocalizableMessage.list(nodes)) can go first: \(reason)",
                 waves: WaveReordering.waves(beginningWith: nodes, in: stateMachine.run)
             )
         ]

@@ -23,7 +23,7 @@ extension RunExecutor {
         case .runProbePod(let node): try await probe(node)
         case .deleteProbePod(let node, let pod): try await deleteProbePod(pod, on: node)
         case .reachPods(let node, let pods): try await reach(pods, on: node)
-        case .observeServices: try await reportServices()
+        case .observeServices: try await without { try await nodeChecks.services.observe() }
         case .recordBaseline: try await recordBaseline()
         case .measureNode(let node): try await measure(node)
         case .tryConnections(let node): try await tryConnections(of: node)
@@ -45,12 +45,13 @@ extension RunExecutor {
         }
     }
 
-    static func list(_ names: [String], limit: Int = 6) -> LocalizableMessage {
-        let first = names.prefix(limit).joined(separator: ", ")
-        return names.count > limit ? "\(first) and \(names.count - limit) more" : "\(first)"
-    }
-
     /// Runs `body` outside the actor. Validating a large wave takes seconds, and the actor must stay free to renew the
     /// Lease.
     @concurrent nonisolated func inBackground<Value: Sendable>(_ body: @Sendable () -> Value) async -> Value { body() }
+
+    /// Performs an action that has no event as its outcome.
+    private func without(_ action: () async throws -> Void) async rethrows -> [RunEvent] {
+        try await action()
+        return []
+    }
 }

@@ -136,8 +136,8 @@ extension RunExecutor {
         let fix: LocalizableMessage = "restore it, or waive `machine-check \(first.code)` in policy.waivers"
         let reason: LocalizableMessage =
             losses.isEmpty
-            ? "its next start would fail: \(Self.list(problems.map(\.text), limit: 3)); \(fix)"
-            : "its machine has lost: \(Self.list(losses.map(\.text), limit: 20)); \(fix)"
+            ? "its next start would fail: \(LocalizableMessage.list(problems.map(\.text), limit: 3)); \(fix)"
+            : "its machine has lost: \(LocalizableMessage.list(losses.map(\.text), limit: 20)); \(fix)"
         throw FailedAttempt(.loss, reason)
     }
 

@@ -56,7 +56,9 @@ extension RunExecutor {
             if let problem = try await healthProblem(of: owner, &reader) { return problem }
             bad += try await reader.cells(of: owner).filter(\.isBad).map(\.text)
         }
-        if !bad.isEmpty { report(.notice("still not healthy, as before the run: \(Self.list(bad, limit: 3))")) }
+        if !bad.isEmpty {
+            report(.notice("still not healthy, as before the run: \(LocalizableMessage.list(bad, limit: 3))"))
+        }
         return nil
     }
 
@@ -100,7 +102,9 @@ extension RunExecutor {
                 let cells = try await reader.cells(of: owner)
                 if cells.isEmpty { unreadable.append(owner) } else { found.add(cells, of: owner) }
                 let bad = cells.filter(\.isBad).map(\.text)
-                if !bad.isEmpty { report(.notice("not healthy before the run: \(Self.list(bad, limit: 3))")) }
+                if !bad.isEmpty {
+                    report(.notice("not healthy before the run: \(LocalizableMessage.list(bad, limit: 3))"))
+                }
             } catch let error as ClusterAPIError {
                 DebugLog.dropped(error)
                 unreadable.append(owner)
@@ -118,7 +122,7 @@ extension RunExecutor {
         guard let first = named.first else { return }
         report(
             .notice(
-                "the health of \(Self.list(named.map(\.description))) cannot be read, so a Ready pod counts as "
+                "the health of \(LocalizableMessage.list(named.map(\.description))) cannot be read, so a Ready pod counts as "
                     + "recovered: apply docs/rbac-owner-health.yaml, or add to the settings: \(first.suggestedGate)"
             )
         )

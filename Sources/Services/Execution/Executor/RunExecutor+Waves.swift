@@ -74,7 +74,9 @@ extension RunExecutor {
         if before.count != waves.count { parts.append("\(waves.count) waves are left, not \(before.count)") }
         for (old, new) in zip(before, waves) where Set(old.nodes) != Set(new.nodes) {
             let (was, becomes) = (old.nodes.sorted(), new.nodes.sorted())
-            parts.append("wave \(old.number) was \(Self.list(was)) and becomes \(Self.list(becomes))")
+            parts.append(
+                "wave \(old.number) was \(LocalizableMessage.list(was)) and becomes \(LocalizableMessage.list(becomes))"
+            )
         }
         if parts.isEmpty { parts.append("the same waves in other rounds") }
         let first = Array(parts.prefix(3)).joined(separator: "; ")

@@ -23,6 +23,7 @@ package actor RunExecutor {
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
+    lazy var nodeChecks = NodeChecks(self)
     /// The UIDs of the unreachable pods whose workload was reached on another node. That is asked only once.
     var podsWithReachedSibling: Set<String> = []
     /// The paths of each drained machine that have worked, while its probe pod still starts.
@@ -439,6 +440,10 @@ package actor RunExecutor {
             inputQueue.put(.failed(error))
         }
     }
+
+    var view: RunView { stateMachine.run }
+
+    func receive(_ fact: RunInput) { stateMachine.receive(fact, at: time.now) }
 
     nonisolated func enqueue(_ input: RunExecutorMessage) { inputQueue.put(input) }
 }

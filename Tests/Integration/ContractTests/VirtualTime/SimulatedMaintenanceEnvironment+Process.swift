@@ -57,7 +57,7 @@ extension SimulatedMaintenanceEnvironment {
         var hand = RunStartOrResumeRecord(user: "ana", process: 1, release: "", plan: "", steps: [])
         (hand.conditions, hand.changes) = (launch.terms, PlannedChanges(kinds: [:], updates: run.updates))
         let cluster = Cluster(nodes: Self.nodes.map(node), pods: [], workloads: [], budgets: [])
-        feed(([.sessionStarted(by: hand)] + events).map(RunStateMachine.Input.recorded) + [.observed(cluster)])
+        feed(([.sessionStarted(by: hand)] + events).map(RunInput.recorded) + [.observed(cluster)])
     }
 
     mutating func resumeOrAbortManually(aborts: Bool) {
@@ -106,11 +106,11 @@ extension SimulatedMaintenanceEnvironment {
     mutating func continueProcess() {
         let ended = process?.pending.filter { $0.end <= now } ?? []
         process?.pending.removeAll { [now] in $0.end <= now }
-        feed(ended.flatMap { outcome(of: $0.effect) }.map(RunStateMachine.Input.recorded))
+        feed(ended.flatMap { outcome(of: $0.effect) }.map(RunInput.recorded))
     }
 
     /// Passes inputs to the state machine, and starts its effects until it has to wait.
-    private mutating func feed(_ first: [RunStateMachine.Input]) {
+    private mutating func feed(_ first: [RunInput]) {
         guard let lead = process?.clockOffset else { return }
         let time = now + lead
         var inputs = first
@@ -146,9 +146,9 @@ extension SimulatedMaintenanceEnvironment {
     }
 
     /// - Returns: the inputs that the state machine gets immediately.
-    private mutating func begin(_ effect: RunEffect, lead: Duration) -> [RunStateMachine.Input] {
+    private mutating func begin(_ effect: RunEffect, lead: Duration) -> [RunInput] {
         guard let worker = process?.worker else { return [] }
-        var (time, inputs) = (Duration.seconds(2), [RunStateMachine.Input]())
+        var (time, inputs) = (Duration.seconds(2), [RunInput]())
         switch effect {
         case .record(let event): return [.recorded(event)]
         case .conclude: return []

@@ -1,0 +1,8 @@
+/// The checks of one run. Each observes, and its counterpart in `Rollout/Verdicts` judges.
+struct NodeChecks: Sendable {
+    let services: ServiceCheck
+
+    init(_ executor: RunExecutor) {
+        services = ServiceCheck(executor)
+    }
+}
