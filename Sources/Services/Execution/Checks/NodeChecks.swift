@@ -1,8 +1,10 @@
 /// The checks of one run. Each observes, and its counterpart in `Rollout/Verdicts` judges.
 struct NodeChecks: Sendable {
     let services: ServiceCheck
+    let dataOwners: DataOwnerCheck
 
     init(_ executor: RunExecutor) {
         services = ServiceCheck(executor)
+        dataOwners = DataOwnerCheck(executor)
     }
 }

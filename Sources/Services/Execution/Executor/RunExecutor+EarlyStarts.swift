@@ -36,7 +36,7 @@ extension RunExecutor {
         among candidates: [String],
         in cluster: WatchedClusterCache
     ) async throws -> [NodeDrainableAheadOfSchedule] {
-        let unhealthy = try await ownerHealthProblems(on: candidates, in: cluster.snapshot)
+        let unhealthy = try await nodeChecks.dataOwners.problems(on: candidates, in: cluster.snapshot)
         func nodes(_ phases: Set<NodePhase>) -> [String] {
             stateMachine.run.nodes.filter { phases.contains($0.value.phase) }.map(\.key).sorted()
         }

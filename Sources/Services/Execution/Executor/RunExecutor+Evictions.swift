@@ -8,7 +8,7 @@ import Support
 extension RunExecutor {
     func evict(_ pod: PodID, _ uid: String, from node: String) async throws -> [RunEvent] {
         let admitted = RunEvent.evictionAdmitted(node: node, pod: pod, uid: uid)
-        if let reason = try await ownerHealthProblem(beforeEvicting: pod) {
+        if let reason = try await nodeChecks.dataOwners.problem(beforeEvicting: pod) {
             return refusal(of: pod, uid, on: node, reason)
         }
         if let reason = try await switchPrimary(pod, uid) {

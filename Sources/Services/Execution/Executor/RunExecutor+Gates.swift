@@ -10,7 +10,7 @@ extension RunExecutor {
             guard name == RecordedOwnerHealth.gateName else {
                 return [.gateFailed(gate: name, point: position, reason: "nobody knows this gate any more")]
             }
-            if let problem = try await ownerHealthProblemAtEnd() { throw FailedAttempt(.pending, problem) }
+            if let problem = try await nodeChecks.dataOwners.problemAtEnd() { throw FailedAttempt(.pending, problem) }
             return [.gatePassed(gate: name, point: position)]
         }
         let snapshot = stateMachine.run.cluster?.snapshot

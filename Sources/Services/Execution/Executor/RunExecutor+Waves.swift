@@ -43,9 +43,9 @@ extension RunExecutor {
             }
             // A wave that was interrupted might itself be the cause of a worse health, so it must go on.
             let starting = stateMachine.run.recorded.hasBegunWave ? [] : wave.nodes
-            if let reason = try await ownerHealthProblems(on: starting, in: cluster.snapshot).values.min() {
+            if let reason = try await nodeChecks.dataOwners.problems(on: starting, in: cluster.snapshot).values.min() {
                 return try await startOtherNodes(insteadOf: wave, reason)
-                    ?? reportUnproven(number, reason, fix: Self.ownerHealthFix)
+                    ?? reportUnproven(number, reason, fix: DataOwnerVerdict.fix)
             }
             return [admission(of: number, in: cluster, waiting)]
         case .replaced(let reason, let waves):

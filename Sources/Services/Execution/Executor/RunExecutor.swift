@@ -71,8 +71,6 @@ package actor RunExecutor {
     var formerPrimaries: Set<String> = []
     /// By UID: the evicted pods for which this process has not yet tried to complete a start-first move.
     var admittedEvictions: [String: PodID] = [:]
-    /// The data owners whose health cannot be read. Kept only in memory.
-    var ownersWithoutHealth: Set<DataOwner> = []
     var nextPods = NextPodAnswers()
     /// All nodes seen so far, used to detect nodes that join the cluster. Nil before the first snapshot.
     var knownNodes: Set<String>?
