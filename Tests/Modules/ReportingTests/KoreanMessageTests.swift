@@ -10,7 +10,7 @@ import Testing
 struct KoreanMessageTests {
     /// Each sentence in these files is a message, unless one of the two lists below says otherwise.
     private static let messageSources = [
-        "Core/Rollout/", "Execution/Executor/", "/NodeStatusText", "/RunningStepTracker", "/SuccessorImageCheck",
+        "Core/Rollout/", "Execution/Executor/", "/NodeStatusText", "/RunningStepTracker", "Execution/Checks/",
         "/ConnectionChecker", "/LiveWaveValidator", "/UnattendedRunSummary", "/EtcdQuorumCheck", "/RemoteScriptResult",
         "/SSHNodeShell+Steps",
         "/ChangeRequestFacts", "/PlanRequest+Title", "/RunStatusReport", "/RunLogFormatter.swift", "/RemoteSiteStatus+",

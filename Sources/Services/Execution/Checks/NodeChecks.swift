@@ -2,9 +2,11 @@
 struct NodeChecks: Sendable {
     let services: ServiceCheck
     let dataOwners: DataOwnerCheck
+    let images: ImageCheck
 
     init(_ executor: RunExecutor) {
         services = ServiceCheck(executor)
         dataOwners = DataOwnerCheck(executor)
+        images = ImageCheck(executor)
     }
 }

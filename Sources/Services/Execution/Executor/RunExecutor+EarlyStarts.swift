@@ -7,7 +7,7 @@ extension RunExecutor {
     /// Returns a journal event for each candidate node that can safely be drained before its planned wave. Recording
     /// the event starts the node's maintenance.
     func validateEarlyStarts(_ nodes: [String]) async throws -> [RunEvent] {
-        let candidates = await nodesWithImagesInPlace(among: nodes)
+        let candidates = await nodeChecks.images.nodesWithImagesInPlace(among: nodes)
         await refreshServerVersion()
         guard let cluster = stateMachine.run.cluster else { return [] }
         return try await safeEarlyStarts(among: candidates, in: cluster).map {

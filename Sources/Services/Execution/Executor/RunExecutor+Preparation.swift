@@ -8,7 +8,9 @@ extension RunExecutor {
     func prepare(_ node: String) async throws -> [RunEvent] {
         guard let job = setup.jobs[node] else { return [.skipped(node: node, because: .gone)] }
         reportPreparationStart()
-        if node == stateMachine.run.currentWave?.nodes.first { await pullAhead(forWaveAt: stateMachine.run.waveIndex) }
+        if node == stateMachine.run.currentWave?.nodes.first {
+            await nodeChecks.images.pullAhead(forWaveAt: stateMachine.run.waveIndex)
+        }
         var reports: [PlaybookStepResult] = []
         do {
             _ = try await requireMachine(of: job)

@@ -10,7 +10,13 @@ extension RunExecutor {
     /// journal. The result is empty if the wave is not safe at the moment.
     func validateWave(_ number: Int) async throws -> [RunEvent] {
         validationFailureReason = nil
-        if let events = try await awaitImages(ofWave: number) { return events }
+        switch try await nodeChecks.images.obstacle(ofWave: number) {
+        case .record(let events): return events
+        case .wait(let reason):
+            validationFailureReason = reason
+            return []
+        case .unsafe, nil: break
+        }
         await refreshServerVersion()
         guard let cluster = stateMachine.run.cluster, let wave = stateMachine.run.recorded.waveToValidate,
             wave.number == number

@@ -1,24 +1,20 @@
 import BackendAPI
 package import ClusterModel
 package import Planning
+import Rollout
 import Support
 
 /// Pulls images on nodes in the background of a run, and keeps the results.
 ///
 /// Nothing of this is in the journal. A pull can be repeated, and each session first deletes old pull pods.
 package actor ImagePullQueue {
-    struct Job: Hashable, Sendable {
-        var request: ImagePullRequest
-        var node: Node
-        var workload: WorkloadID
-    }
 
     /// The nodes to which the plan moves the pods of each workload.
     nonisolated let plannedTargets: [WorkloadID: Set<String>]
     private(set) var results: [ImagePullRequest: ImagePullResult] = [:]
     private let puller: NodeImagePuller
     private let note: @Sendable (String) -> Void
-    private var waiting: [Job] = []
+    private var waiting: [ImagePullJob] = []
     /// The pulls that each node is busy with.
     private var running: [String: [ImagePullRequest]] = [:]
     /// The pulls that have failed together with others. Each is repeated alone, to find the one that fails.
@@ -72,7 +68,7 @@ package actor ImagePullQueue {
     ///
     /// - Returns: true if one of the pulls is new.
     @discardableResult
-    func add(_ jobs: [Job], isUrgent: Bool) -> Bool {
+    func add(_ jobs: [ImagePullJob], isUrgent: Bool) -> Bool {
         var seen = Set(running.values.joined())
         let known = seen.union(waiting.map(\.request))
         waiting = (isUrgent ? jobs + waiting : waiting + jobs).filter { seen.insert($0.request).inserted }
@@ -93,7 +89,7 @@ package actor ImagePullQueue {
     func endWait() { waitingSince = [:] }
 
     /// Takes the next pulls that one pod can do.
-    private func takeNext() -> [Job]? {
+    private func takeNext() -> [ImagePullJob]? {
         guard !Task.isCancelled, running.count < Self.maxBusyNodes,
             let first = waiting.first(where: { running[$0.request.node] == nil })
         else { return nil }
@@ -105,7 +101,7 @@ package actor ImagePullQueue {
         return jobs
     }
 
-    private func perform(_ jobs: [Job]) async {
+    private func perform(_ jobs: [ImagePullJob]) async {
         guard let first = jobs.first else { return }
         var (request, seen) = (first.request, Set<ContainerImage>())
         request.images = jobs.flatMap(\.request.images).filter { seen.insert($0).inserted }
@@ -124,7 +120,7 @@ package actor ImagePullQueue {
         wakeSignal.continuation.yield()
     }
 
-    private func report(_ result: ImagePullResult, of job: Job, since start: Instant) {
+    private func report(_ result: ImagePullResult, of job: ImagePullJob, since start: Instant) {
         let name = "\(job.workload.namespace)/\(job.workload.name)"
         switch result.outcome {
         case .pulled:

@@ -1,23 +1,7 @@
 package import BackendAPI
 package import ClusterModel
+import Rollout
 package import Support
-
-/// The answer to the question whether a node has, or can get, the images of a pod.
-struct ImagePullResult: Hashable, Sendable {
-    enum Outcome: Hashable, Sendable {
-        /// The node lacked an image, and has all of them now.
-        case pulled
-        /// The node has the images, and might have had them before.
-        case present
-        case failed(image: String, reason: String)
-        /// No pull could be tried, or none has ended. The reason is nil if the user has turned pulls off.
-        case unknown(reason: String?)
-    }
-
-    var outcome: Outcome
-    var endedAt: Instant
-    var mayHaveLeftPod = false
-}
 
 /// Makes a node pull images: by a pull pod, or over SSH if such a pod is not possible.
 package struct NodeImagePuller: Sendable {

@@ -1,44 +1,83 @@
-import BackendAPI
-import ClusterModel
+package import ClusterModel
 import Planning
 
 /// Decides from the pulls so far whether the last healthy pods on a node may leave, and names the missing pulls.
 ///
 /// The scheduler may choose any node that fits. But a pull that works on a few nodes shows that the registry has the
 /// image, and accepts the credentials. Only the images of a registry itself must be on all nodes.
-struct SuccessorImageCheck: Sendable {
-    struct Answer: Sendable {
+package struct ImageVerdict: Sendable {
+    package struct Answer: Sendable {
         /// Why the node must stay in service. Nil if nothing speaks against its drain.
         var obstacle: LocalizableMessage?
         /// The pulls without a result.
-        var missingPulls: [ImagePullQueue.Job] = []
+        package var missingPulls: [ImagePullJob] = []
+
+        package var mayLeave: Bool { obstacle == nil && missingPulls.isEmpty }
     }
 
-    let cluster: WatchedClusterCache
-    let finder: ImagePullRiskFinder
+    private let cluster: WatchedClusterCache
+    private let finder: ImagePullRiskFinder
     /// The nodes that the run has cordoned or is about to cordon, and will uncordon again.
-    let nodesOut: Set<String>
+    private let nodesOut: Set<String>
     /// The nodes that the run has uncordoned. They can take pods, also while the watch still shows their cordon or its
     /// taint.
-    let returnedNodes: Set<String>
-    let plannedTargets: [WorkloadID: Set<String>]
+    private let returnedNodes: Set<String>
+    private let plannedTargets: [WorkloadID: Set<String>]
     /// The subjects of the waivers that keep pods on their nodes. Nil if the nodes do not return.
-    let keptSubjects: Set<String>?
-    var results: [ImagePullRequest: ImagePullResult]
+    private let keptSubjects: Set<String>?
+    package var results: [ImagePullRequest: ImagePullResult]
     /// The time to which the age of a result refers.
-    var moment: Instant
+    private var moment: Instant
     /// True if a node would be skipped for a failure. Only failures since `moment` then count.
-    var isFinal = false
+    private var isFinal = false
     /// True if a pull without a result counts as one that cannot be tried.
-    var isOverdue = false
+    private var isOverdue = false
 
     private static let sampleSize = 3
     /// How long a result counts if it depends on the registry's present state.
     private static let resultLifetime: Duration = .seconds(300)
     private static let failureLifetime: Duration = .seconds(120)
 
+    /// Nil while the cluster cannot be seen. This takes long in a large cluster.
+    package init?(
+        _ results: [ImagePullRequest: ImagePullResult],
+        plannedTargets: [WorkloadID: Set<String>],
+        in run: RunView,
+        at now: Instant
+    ) {
+        guard let cluster = run.cluster else { return nil }
+        let out = run.nodes.filter { _, progress in
+            progress.phase == .admitted || progress.isCordoned && ![.failed, .skipped].contains(progress.phase)
+        }
+        let returned = run.nodes.filter { name, progress in
+            [.returned, .recovered].contains(progress.phase) && cluster.node(name)?.ready == true
+        }
+        (self.cluster, finder) = (cluster, ImagePullRiskFinder(cluster.snapshot))
+        (nodesOut, returnedNodes, keptSubjects) = (
+            Set(out.keys), Set(returned.keys), StuckPods.subjectsKeptOnNodes(in: run)
+        )
+        (self.results, self.plannedTargets, moment) = (results, plannedTargets, now)
+    }
+
+    /// Makes this the verdict of a wave that has waited for its pulls since `start`.
+    package mutating func makeFinal(waitingSince start: Instant, at now: Instant, timeouts: RunTimeouts) {
+        // The other half of the timeout is left for the wave's validation.
+        (moment, isFinal, isOverdue) = (start, true, now > start + timeouts.recover / 2)
+    }
+
+    /// Returns what keeps a wave with these answers from its validation. Nil if the images do not.
+    package static func obstacle(of answers: [(node: String, answer: Answer)]) -> WaveVerdict? {
+        let skips = answers.compactMap { node, answer in
+            answer.obstacle.map { RunEvent.skipped(node: node, because: .imageUnavailable($0)) }
+        }
+        if !skips.isEmpty { return .record(skips) }
+        return answers.flatMap(\.answer.missingPulls).first.map {
+            .wait("\($0.node.name) pulls the images of \($0.workload)")
+        }
+    }
+
     /// Checks nodes that are drained together.
-    func answers(for nodes: [String]) -> [(node: String, answer: Answer)] {
+    package func answers(for nodes: [String]) -> [(node: String, answer: Answer)] {
         var leaving: [WorkloadID: Int] = [:]
         for node in nodesOut.union(nodes) {
             for workload in servingPods(on: node).compactMap(\.workload) { leaving[workload, default: 0] += 1 }
@@ -79,7 +118,7 @@ struct SuccessorImageCheck: Sendable {
             case .pulled, .present: why = nil
             case .failed(let image, let reason): why = "\(node.name) cannot pull its image \(image): \(reason)"
             case nil where !isOverdue:
-                answer.missingPulls.append(ImagePullQueue.Job(request: request, node: node, workload: workload))
+                answer.missingPulls.append(ImagePullJob(request: request, node: node, workload: workload))
                 why = nil
             case .unknown, nil: why = risks.first { $0.nodesThatMustPull.contains(node.name) }?.text(on: node.name)
             }
