@@ -104,7 +104,7 @@ struct FirstNodeTest: Sendable {
         }
         test.unfitSince = nil
         if watchTime(of: node, in: run) == .zero {
-            return .record(.firstNodeTested(node: node, pod: PodStartCheck.servingPod(on: node, in: run)?.id))
+            return Decision(effects: FirstNodeVerdict.events(forTested: node, in: run).map { .record($0) })
         }
         return Decision(effects: run.isDeletingProbePod(on: node) ? [] : [.retestNode(node: node)])
     }

@@ -51,6 +51,9 @@ package struct RunView: Sendable {
     var nextAvailability: Instant? { cluster?.nextAvailability.map { $0 + spec.windows.clockOffset } }
 
     package var serverSlowSince: Instant? { session.watchGaps.slowSince(at: now) }
+    package static let slowServerReason: LocalizableMessage =
+        "the API server is slow: fewer pods move at once, and timeouts are extended"
+
     package var isServerSlow: Bool { serverSlowSince != nil }
 
     /// When a timeout ends, without the time in which the watch was down or the API server was slow.

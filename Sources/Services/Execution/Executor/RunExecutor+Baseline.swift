@@ -165,12 +165,13 @@ extension RunExecutor {
     }
 
     private func measureProbePod(_ result: inout Measurement) async throws {
-        guard let probePods = checks.probePods else { return }
+
         let effect = RunEffect.measureNode(node: result.node.name)
         do {
-            switch try await startProbePod(on: result.node.name, for: effect, probePods) {
+            switch try await nodeChecks.probePods.start(on: result.node.name, for: effect) {
             case .refused(let reason): result.start = .unavailable(reason: LocalizableMessage(reason))
             case .created: result.start = .passed
+            case nil: break
             }
         } catch let attempt as FailedAttempt where stateMachine.run.attempts(of: effect)?.isLast == true {
             result.start = .failed(reason: attempt.reason)

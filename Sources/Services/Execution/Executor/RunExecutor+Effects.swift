@@ -21,7 +21,8 @@ extension RunExecutor {
         case .runStep(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
         case .undoStep(let node, let step): try await undo(step, on: node)
         case .runProbePod(let node): try await probe(node)
-        case .deleteProbePod(let node, let pod): try await deleteProbePod(pod, on: node)
+        case .deleteProbePod(let node, let pod):
+            try await without { try await nodeChecks.probePods.delete(pod, on: node) }
         case .reachPods(let node, let pods): try await reach(pods, on: node)
         case .observeServices: try await without { try await nodeChecks.services.observe() }
         case .recordBaseline: try await recordBaseline()

@@ -24,10 +24,6 @@ extension RunExecutor {
             return .nodeFailed(node: node, phase: phase, reason: text)
         case .taskFailed(let task, let reason) where stateMachine.run.recorded.machinesToCompare.contains(task.name):
             return .taskFailed(task: task, reason: await addingSuspects(to: reason, on: task.name))
-        case .firstNodeTested(let node, nil)
-        where stateMachine.run.cluster?.snapshot.controlPlane.contains(node) == false:
-            try await skip(.realPod, on: node, because: "no pod that can be spared has moved to \(node)")
-            return event
         case .halted:
             try await recordVersionsOfUnfinishedMachines()
             return event

@@ -5,8 +5,6 @@ import Support
 
 /// Keeps a run light on this computer and on the API server.
 extension RunExecutor {
-    static let slowServerReason: LocalizableMessage =
-        "the API server is slow: fewer pods move at once, and timeouts are extended"
 
     /// A rehearsal has no store, and needs no pauses.
     var isLarge: Bool { store != nil && stateMachine.run.nodes.count >= RunView.nodesOfLargeRun }
@@ -18,12 +16,12 @@ extension RunExecutor {
     }
 
     var slowServerWait: WaitDescription? {
-        stateMachine.run.serverSlowSince.map { WaitDescription(Self.slowServerReason, since: $0, until: nil) }
+        stateMachine.run.serverSlowSince.map { WaitDescription(RunView.slowServerReason, since: $0, until: nil) }
     }
 
     func checkServerSpeed() {
         guard control.isSlow else { return }
         stateMachine.receive(.serverIsSlow, at: time.now)
-        reportWait(.run(reason: Self.slowServerReason, until: nil))
+        reportWait(.run(reason: RunView.slowServerReason, until: nil))
     }
 }

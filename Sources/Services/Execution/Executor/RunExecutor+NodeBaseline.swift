@@ -61,8 +61,8 @@ extension RunExecutor {
         // Swarm stops its global services only now. Their ports must be closed here, as they are in the comparison.
         if connections.api == nil { try await control.closeForMaintenance(node: name, owner: setup.run.id) }
         var hasProbePod = false
-        if node.ready, let probePods = checks.probePods,
-            case .created = try await findOrCreateProbePod(on: name, probePods)
+        if node.ready,
+            case .created = try await nodeChecks.probePods.findOrCreate(on: name)
         {
             hasProbePod = true
         }
@@ -117,8 +117,8 @@ extension RunExecutor {
     ) async throws -> [NetworkPath] {
         let effect = RunEffect.tryConnections(node: node.name)
         do {
-            guard let probePods = checks.probePods,
-                case .created(let pod) = try await startProbePod(on: node.name, for: effect, probePods),
+            guard
+                case .created(let pod) = try await nodeChecks.probePods.start(on: node.name, for: effect),
                 let address = await connections.address(of: pod, on: node.name)
             else { return [] }
             let hasResolver = machinePaths[node.name]?.paths.contains { $0.test.kind == .resolver } ?? true

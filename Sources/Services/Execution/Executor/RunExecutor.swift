@@ -36,8 +36,6 @@ package actor RunExecutor {
     var lostPaths: [String: [NetworkPath]] = [:]
     /// The nodes outside the plan that cannot make tests. Their login is not tried again.
     var nodesWithoutTests: Set<String> = []
-    /// The sandbox image of each combination of runtime, system and kubelet.
-    var sandboxImages: [String: String?] = [:]
     var healthSampler = WorkloadHealthSampler()
     var clusterEventHandler: (@Sendable (ClusterWatchEvent, Instant) -> Void)?
     private var readiness = NodeReadyConditionTracker()
