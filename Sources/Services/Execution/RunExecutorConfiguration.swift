@@ -106,6 +106,9 @@ package struct NodePlaybookSteps: Sendable {
     /// True if the playbook runs anything before the node is cordoned.
     package var hasPreparation: Bool { !needed.isEmpty || !preparations.isEmpty }
 
+    /// False if all steps run on the operator's computer.
+    package var logsIn: Bool { steps.contains { $0.location == .node } }
+
     /// True if the playbook runs anything on the node.
     package var hasWork: Bool { hasPreparation || !steps.isEmpty }
 

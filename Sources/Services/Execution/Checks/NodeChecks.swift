@@ -4,11 +4,15 @@ struct NodeChecks: Sendable {
     let dataOwners: DataOwnerCheck
     let images: ImageCheck
     let probePods: ProbePodCheck
+    let machines: MachineCheck
+    let afterSteps: [any ReturnCheck]
 
     init(_ executor: RunExecutor) {
         services = ServiceCheck(executor)
         dataOwners = DataOwnerCheck(executor)
         images = ImageCheck(executor)
         probePods = ProbePodCheck(executor)
+        machines = MachineCheck(executor)
+        afterSteps = [machines, NodeOfferCheck(executor)]
     }
 }

@@ -25,10 +25,10 @@ extension RunExecutor {
         case .taskFailed(let task, let reason) where stateMachine.run.recorded.machinesToCompare.contains(task.name):
             return .taskFailed(task: task, reason: await addingSuspects(to: reason, on: task.name))
         case .halted:
-            try await recordVersionsOfUnfinishedMachines()
+            try await nodeChecks.machines.recordVersionsOfUnfinishedMachines()
             return event
         case .finished, .aborted:
-            try await recordVersionsOfUnfinishedMachines()
+            try await nodeChecks.machines.recordVersionsOfUnfinishedMachines()
             guard let reason = try await awaitReturns() else { return event }
             return .halted(reason: reason)
         default: return event

@@ -68,7 +68,7 @@ extension RunExecutor {
         }
         if stateMachine.run.attempts(of: effect) == nil { machinePaths[name] = nil }
         let waitsOnlyForProbePod = machinePaths[name] != nil
-        async let isSaved: Void = waitsOnlyForProbePod ? () : saveStateAhead(of: name)
+        async let isSaved: Void = waitsOnlyForProbePod ? () : nodeChecks.machines.saveStateAhead(of: name)
         do {
             baseline.paths = try await workingPaths(of: node, inUse, hasProbePod: hasProbePod, connections)
         } catch let attempt as FailedAttempt {

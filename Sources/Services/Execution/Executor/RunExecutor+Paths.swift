@@ -60,7 +60,7 @@ extension RunExecutor {
         guard comparison.unanswered.isEmpty else {
             // A step that has taken the login or its sudo is the most likely cause, and the user can repair that.
             if PodStartCheck.waitBesideProbe(on: name, in: stateMachine.run) == nil {
-                try await requireNewLogin(on: name)
+                try await nodeChecks.machines.requireNewLogin(on: name)
             }
             throw Self.untriedConnections
         }

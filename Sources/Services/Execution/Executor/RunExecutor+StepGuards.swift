@@ -53,7 +53,7 @@ extension RunExecutor {
             time.now.since(grantedAt.withLock { $0 }) <= Self.permissionLifetime
         }
         stepGuard.requestReset = { try await self.requestReset(of: node, rebootedFrom: $0) }
-        stepGuard.willUndo = { try await self.recordVersions(on: node) }
+        stepGuard.willUndo = { try await self.nodeChecks.machines.recordVersions(on: node) }
         return stepGuard
     }
 

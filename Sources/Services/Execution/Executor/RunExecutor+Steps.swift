@@ -20,9 +20,9 @@ extension RunExecutor {
                 before = try await requireMachine(of: job)
                 if let events = resetIfMachineReplaced(before, on: node) { return events }
                 if step == 0 { try await control.closeForMaintenance(node: node, owner: setup.run.id) }
-                try await recordMachine(of: job)
+                try await nodeChecks.machines.recordMachine(of: job)
             }
-            stepGuard.bootCheck = bootCheck(for: node)
+            stepGuard.bootCheck = await nodeChecks.machines.bootCheck(for: node)
             guard shouldRunSteps(on: node) else { return [] }
             let wasBegun = stateMachine.run.nodes[node]?.stepBegan == true
             stateMachine.receive(.stepStarted(node: node), at: time.now)

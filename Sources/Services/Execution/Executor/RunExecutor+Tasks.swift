@@ -19,7 +19,7 @@ extension RunExecutor {
             if stateMachine.run.recorded.progress(of: task).startedAt == nil {
                 if !preparedTasks.contains(task), let events = try await prepare(task, job) { return events }
                 try await makeStepGuard(for: task, step: 0).requestPermission()
-                if task.machine != nil { try await recordMachine(of: job) }
+                if task.machine != nil { try await nodeChecks.machines.recordMachine(of: job) }
                 guard stateMachine.run.stopReason == nil else { return [] }
                 try await recordEvent(.taskStarted(task: task))
             }
@@ -102,7 +102,7 @@ extension RunExecutor {
         of task: BetweenWavesTask,
         _ job: NodePlaybookSteps
     ) async throws -> PlaybookStepResult {
-        let stepGuard = makeStepGuard(for: task, step: index)
+        let stepGuard = await makeStepGuard(for: task, step: index)
         let rebootedFrom = stateMachine.run.recorded.progress(of: task).rebootedFrom
         return try await runSkippableStep(job.steps[index], on: task.name, at: job.target) { [shell] in
             try await shell.perform(
@@ -118,14 +118,14 @@ extension RunExecutor {
 
     /// Creates the safety checks that run before each script of a task (work between waves). If the task maintains a
     /// machine, the etcd quorum is checked too.
-    private func makeStepGuard(for task: BetweenWavesTask, step: Int) -> PlaybookStepPermissionCallbacks {
+    private func makeStepGuard(for task: BetweenWavesTask, step: Int) async -> PlaybookStepPermissionCallbacks {
         var stepGuard = makeStepGuard(
             for: "task/\(task.scriptID)/\(step)",
             step: step,
             on: task.name,
             isInService: task.machine == nil
         )
-        stepGuard.bootCheck = bootCheck(for: task.name)
+        stepGuard.bootCheck = await nodeChecks.machines.bootCheck(for: task.name)
         stepGuard.willReboot = { bootID in try await self.recordEvent(.taskRebooting(task: task, bootID: bootID)) }
         return stoppingAfterSkip(stepGuard, on: task.name)
     }

@@ -41,7 +41,7 @@ extension RunExecutor {
             {
                 report = reboot
             }
-            try await recordVersions(on: node)
+            try await nodeChecks.machines.recordVersions(on: node)
             let undone = RunEvent.undone(node: node, step: step, report: report)
             guard report.outcome == .failed else { return [undone] }
             return [undone, .leftCordoned(node: node, reason: "\u{201C}\(name)\u{201D}: \(report.cause)")]
@@ -78,7 +78,7 @@ extension RunExecutor {
         let node = job.target.node
         try await undoGuard(for: step, on: node).requestPermission()
         _ = try await requireMachine(of: job)
-        try await recordVersions(on: node)
+        try await nodeChecks.machines.recordVersions(on: node)
         if stateMachine.run.nodes[node]?.hasFailedInService == true {
             try await control.closeForMaintenance(node: node, owner: setup.run.id)
             // The machine still has its record from before the steps, so the undo is compared with that state too.
@@ -91,9 +91,9 @@ extension RunExecutor {
         try await recordEvent(.undoing(node: node, step: step))
     }
 
-    private func undoGuard(for step: Int, on node: String) -> PlaybookStepPermissionCallbacks {
+    private func undoGuard(for step: Int, on node: String) async -> PlaybookStepPermissionCallbacks {
         var stepGuard = makeStepGuard(for: "\(step)/undo", step: step, on: node)
-        stepGuard.bootCheck = bootCheck(for: node)
+        stepGuard.bootCheck = await nodeChecks.machines.bootCheck(for: node)
         return stepGuard
     }
 
@@ -104,7 +104,7 @@ extension RunExecutor {
         rebootedFrom: String?
     ) async throws -> PlaybookStepResult {
         let node = job.target.node
-        let stepGuard = undoGuard(for: step, on: node)
+        let stepGuard = await undoGuard(for: step, on: node)
         let variables = job.variables(
             towards: stateMachine.run.currentWave?.version,
             from: stateMachine.run.cluster?.node(node)?.kubeletVersion

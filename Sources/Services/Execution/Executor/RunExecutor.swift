@@ -28,10 +28,6 @@ package actor RunExecutor {
     var podsWithReachedSibling: Set<String> = []
     /// The paths of each drained machine that have worked, while its probe pod still starts.
     var machinePaths: [String: (around: NodeSurroundings, paths: [NetworkPath])] = [:]
-    /// When each machine has saved its state, ahead of its first step.
-    var statesSavedAt: [String: Instant] = [:]
-    /// The codes of each machine whose waivers this process has recorded.
-    var waivedFindings: [String: Set<String>] = [:]
     /// The paths that have failed in the last comparison of each node.
     var lostPaths: [String: [NetworkPath]] = [:]
     /// The nodes outside the plan that cannot make tests. Their login is not tried again.

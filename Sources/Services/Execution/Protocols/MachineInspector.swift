@@ -1,4 +1,5 @@
 package import ClusterModel
+package import Rollout
 
 /// Compares a machine before and after its steps. The machine itself keeps the earlier state, so a takeover has it too.
 package protocol MachineInspector: Sendable {

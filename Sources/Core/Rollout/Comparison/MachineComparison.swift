@@ -1,5 +1,3 @@
-package import Rollout
-
 /// What a machine has changed and lost in its maintenance.
 package struct MachineComparison: Hashable, Sendable {
     package struct Loss: Hashable, Sendable {

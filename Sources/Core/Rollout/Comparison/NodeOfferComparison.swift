@@ -1,5 +1,4 @@
 package import ClusterModel
-package import Rollout
 
 /// Compares what a Node object offers before and after the node's steps.
 package struct NodeOfferComparison: Sendable {
