@@ -55,6 +55,14 @@ package enum ConnectionResult: String, Sendable, Codable {
     case untestable
 }
 
+package struct ConnectionAnswer: Hashable, Sendable {
+    package var result: ConnectionResult
+    /// The server and the name of a DNS query, or a source port. `mark_translations` in `library/connections.sh` adds a word.
+    package var details: [String]
+
+    package init(_ result: ConnectionResult, details: [String] = []) { (self.result, self.details) = (result, details) }
+}
+
 /// A test into or out of one node, with the places from which it has worked before the node's steps.
 package struct NetworkPath: Hashable, Sendable, Codable {
     package enum Source: Hashable, Sendable, Codable {
@@ -104,4 +112,9 @@ package struct NetworkPath: Hashable, Sendable, Codable {
     package var needsProbePod: Bool { destination == .probePod || sources.contains(.probePod) }
 
     package func accepts(_ result: ConnectionResult) -> Bool { result == .open || result == .refused && acceptsRefusal }
+}
+
+extension String {
+    /// True if this IP address is of version 6.
+    package var isIPv6: Bool { contains(":") }
 }

@@ -5,14 +5,29 @@ struct NodeChecks: Sendable {
     let images: ImageCheck
     let probePods: ProbePodCheck
     let machines: MachineCheck
-    let afterSteps: [any ReturnCheck]
+    let connections: ConnectionCheck
+    let pods: PodReachCheck
+    let baseline: BaselineRecorder
+    let verifier: NodeVerifier
 
-    init(_ executor: RunExecutor) {
+    init(_ executor: RunExecutor, health: RunHealthLog) {
         services = ServiceCheck(executor)
         dataOwners = DataOwnerCheck(executor)
         images = ImageCheck(executor)
         probePods = ProbePodCheck(executor)
         machines = MachineCheck(executor)
-        afterSteps = [machines, NodeOfferCheck(executor)]
+        connections = ConnectionCheck(executor, machines: machines, probePods: probePods, peers: PeerFinder(executor))
+        pods = PodReachCheck(executor, health: health)
+        baseline = BaselineRecorder(executor, probePods: probePods, services: services)
+        // A new check of a node after its steps is one entry here.
+        let afterSteps: [any ReturnCheck] = [machines, NodeOfferCheck(executor)]
+        verifier = NodeVerifier(
+            executor,
+            probePods: probePods,
+            connections: connections,
+            pods: pods,
+            machines: machines,
+            afterSteps: afterSteps
+        )
     }
 }

@@ -13,21 +13,6 @@ struct PathSources: Sendable {
     var probePod: PodAddress?
 }
 
-struct WorkingPaths: Sendable {
-    var paths: [NetworkPath]
-    /// False if the test of a candidate has ended with an error.
-    var isComplete: Bool
-}
-
-/// What has become of the paths that worked before a node's steps.
-struct PathComparison: Sendable {
-    var losses: [LostPath] = []
-    /// Paths whose tests have ended with an error.
-    var unanswered: [NetworkPath] = []
-    /// Paths that say nothing about the node, each with the reason.
-    var notCompared: [(path: NetworkPath, reason: LocalizableMessage)] = []
-}
-
 /// A closed network might drop all packets to a registry. The run then does not wait for that timeout on each node.
 struct PullHistory {
     private var failures: [String: Int] = [:]
@@ -51,8 +36,12 @@ extension ConnectionChecker {
     private static let timeoutSeconds = (before: 1, after: 2)
     private static let maxSourcesAtOnce = 8
 
-    /// Returns the candidates that work, each with the sources from which it does.
-    func workingPaths(among candidates: [NetworkPath], _ places: PathSources) async -> WorkingPaths {
+    /// Returns the candidates that work, each with the sources from which it does. They are complete unless a test
+    /// has ended with an error.
+    func workingPaths(
+        among candidates: [NetworkPath],
+        _ places: PathSources
+    ) async -> (paths: [NetworkPath], isComplete: Bool) {
         let candidates = candidates.filter { $0.registry.map { pulls.mayWork(from: $0) } ?? true }
         let answers = await answers(for: candidates, places, timeout: Self.timeoutSeconds.before)
         var (paths, isComplete) = ([NetworkPath](), true)
@@ -81,7 +70,7 @@ extension ConnectionChecker {
         for index in paths.indices { paths[index].worksElsewhere = controls[paths[index]] == true }
         // The other nodes also fail if the destination has ended since the node's own test, so the node tries it again.
         let ended = await compare(paths.filter { controls[$0] == false }, places).losses.map(\.path)
-        return WorkingPaths(paths: paths.filter { !ended.contains($0) }, isComplete: isComplete)
+        return (paths.filter { !ended.contains($0) }, isComplete)
     }
 
     func compare(_ paths: [NetworkPath], _ places: PathSources) async -> PathComparison {

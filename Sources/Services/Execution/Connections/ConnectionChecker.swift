@@ -9,6 +9,16 @@ package enum ConnectionChecks: Sendable {
     case made(by: ConnectionChecker)
     case skipped(reason: LocalizableMessage)
 
+    var checker: ConnectionChecker? { if case .made(let checker) = self { checker } else { nil } }
+
+    /// Why no connection to a pod can be made. Nil if the run can try them.
+    var obstacleForPods: LocalizableMessage? {
+        switch self {
+        case .made(let checker): checker.api == nil ? ConnectionChecker.noPodNetwork : nil
+        case .skipped(let reason): reason
+        }
+    }
+
     package static let unsupported = skipped(reason: ConnectionChecker.noPodNetwork)
 }
 
@@ -18,13 +28,6 @@ package actor ConnectionChecker {
     struct Answer {
         var result: ConnectionResult
         var source: String
-    }
-
-    /// The result for one port of a Service on one pod.
-    struct PortAnswer {
-        var port: Int
-        var answer: Answer
-        var hasReadinessProbe: Bool
     }
 
     static let noPodNetwork: LocalizableMessage = "only Kubernetes has this check"
@@ -137,7 +140,9 @@ package actor ConnectionChecker {
         for ((pod, port), test) in zip(targets, tests) {
             guard let answer = answers[test] else { continue }
             let hasProbe = pod.readinessPorts.contains { pod.port($0) == port }
-            all[pod.id, default: []].append(PortAnswer(port: port, answer: answer, hasReadinessProbe: hasProbe))
+            all[pod.id, default: []].append(
+                PortAnswer(port: port, answer.result, from: answer.source, hasReadinessProbe: hasProbe)
+            )
         }
         return all
     }
@@ -204,12 +209,5 @@ package actor ConnectionChecker {
             await tester.disconnect(target)
         }
         return target
-    }
-}
-
-extension ConnectionChecker.Answer {
-    func failureText(port: Int) -> LocalizableMessage {
-        result == .refused
-            ? "port \(port) refuses connections from \(source)" : "port \(port) does not answer \(source)"
     }
 }

@@ -90,10 +90,6 @@ extension ConnectionsInUse {
     }
 }
 
-extension String {
-    var isIPv6: Bool { contains(":") }
-}
-
 extension [String] {
     /// The first IPv4 address and the first IPv6 address, in their order.
     var firstOfEachFamily: [String] {

@@ -14,7 +14,7 @@ extension RunExecutor {
         {
             return [.skipped(node: node, because: reason)]
         }
-        if !wasOut { try await recordNodeBaseline(of: node) }
+        if !wasOut { try await nodeChecks.connections.recordNodeBaseline(of: node) }
         do {
             let outcome =
                 stateMachine.run.spec.returnsNodes
@@ -64,7 +64,7 @@ extension RunExecutor {
                 if stateMachine.run.nodes.count >= RunView.nodesOfLargeRun,
                     let done = stateMachine.run.cluster?.node(node)
                 {
-                    await connections?.disconnect(done)
+                    await checks.connections.checker?.disconnect(done)
                 }
                 return [.uncordoned(node: node)]
             case .nothingToDo: return [.foundUncordoned(node: node), .uncordoned(node: node)]

@@ -20,16 +20,16 @@ extension RunExecutor {
         case .delete(let node, let pod, let uid, let waiver): try await delete(pod, uid, from: node, by: waiver)
         case .runStep(let node, let step, let bootID): try await performStep(step, on: node, rebootedFrom: bootID)
         case .undoStep(let node, let step): try await undo(step, on: node)
-        case .runProbePod(let node): try await probe(node)
+        case .runProbePod(let node): try await nodeChecks.verifier.probe(node)
         case .deleteProbePod(let node, let pod):
             try await without { try await nodeChecks.probePods.delete(pod, on: node) }
-        case .reachPods(let node, let pods): try await reach(pods, on: node)
+        case .reachPods(let node, let pods): try await without { try await nodeChecks.pods.reach(pods, on: node) }
         case .observeServices: try await without { try await nodeChecks.services.observe() }
-        case .recordBaseline: try await recordBaseline()
-        case .measureNode(let node): try await measure(node)
-        case .tryConnections(let node): try await tryConnections(of: node)
-        case .retestNode(let node): try await retest(node)
-        case .compareMachine(let node): try await compareMachine(of: node)
+        case .recordBaseline: try await nodeChecks.baseline.recordBaseline()
+        case .measureNode(let node): try await without { try await nodeChecks.baseline.measure(node) }
+        case .tryConnections(let node): try await nodeChecks.connections.tryConnections(of: node)
+        case .retestNode(let node): try await nodeChecks.verifier.retest(node)
+        case .compareMachine(let node): try await nodeChecks.verifier.compareMachine(of: node)
         case .uncordon(let node): try await uncordon(node)
         case .copyNodeMetadata(let node, let replacementNode):
             try await copyNodeMetadata(from: node, to: replacementNode)

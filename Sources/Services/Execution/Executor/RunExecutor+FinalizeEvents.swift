@@ -102,4 +102,9 @@ extension RunExecutor {
             return try await group.next() ?? false
         }
     }
+
+    private func addingSuspects(to reason: LocalizableMessage, on name: String) async -> LocalizableMessage {
+        let names = await nodeChecks.machines.suspects(on: name)
+        return names.isEmpty ? reason : "\(reason); the steps have changed: \(names.joined(separator: ", "))"
+    }
 }

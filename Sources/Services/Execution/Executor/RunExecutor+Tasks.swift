@@ -38,7 +38,7 @@ extension RunExecutor {
             }
             guard task.machine != nil else { return [.taskFinished(task: task)] }
             if let reason = try await reasonNotRejoined(of: task.name) { throw FailedAttempt(.pending, reason) }
-            return try await compareMachine(of: task.name) + [.taskFinished(task: task)]
+            return try await nodeChecks.verifier.compareMachine(of: task.name) + [.taskFinished(task: task)]
         } catch let attempt as FailedAttempt {
             throw attempt
         } catch let refusedError as PlaybookStepRefusedError {

@@ -16,17 +16,17 @@ extension RunExecutor {
                 clusterEventHandler?(observation, time.now)
                 switch observation {
                 case .snapshot(let cluster):
-                    try await recordSamples(healthSampler.samples(of: cluster, at: time.now))
+                    try await health.record(cluster)
                     enqueue(.snapshot(cluster))
                 case .change(let change):
-                    try await recordSamples(healthSampler.samples(after: [change], at: time.now))
+                    try await health.record([change])
                     enqueue(.changed(change))
                 case .relisted(let changes):
-                    try await recordSamples(healthSampler.samples(after: changes, at: time.now))
+                    try await health.record(changes)
                     for change in changes { enqueue(.changed(change)) }
                 case .interrupted(let reason, let since):
                     let since = since ?? time.now
-                    try await recordSamples(healthSampler.beginGap(at: since))
+                    try await health.recordGap(since: since)
                     enqueue(.watchLost(reason: LocalizableMessage(reason), since: since))
                 case .upToDate(let requestedAt):
                     if watchFreshness.recordResponse(sentAt: requestedAt, receivedAt: time.now) { enqueue(.upToDate) }
@@ -39,7 +39,4 @@ extension RunExecutor {
         }
     }
 
-    func recordSamples(_ samples: [RunHealthSample]) async throws {
-        if !samples.isEmpty { try await journal.recordSamples(samples, run: setup.run.id) }
-    }
 }

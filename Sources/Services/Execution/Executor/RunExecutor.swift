@@ -23,16 +23,8 @@ package actor RunExecutor {
     private let waitForPendingInputs: @Sendable () async -> Void
 
     var stateMachine: RunStateMachine
-    lazy var nodeChecks = NodeChecks(self)
-    /// The UIDs of the unreachable pods whose workload was reached on another node. That is asked only once.
-    var podsWithReachedSibling: Set<String> = []
-    /// The paths of each drained machine that have worked, while its probe pod still starts.
-    var machinePaths: [String: (around: NodeSurroundings, paths: [NetworkPath])] = [:]
-    /// The paths that have failed in the last comparison of each node.
-    var lostPaths: [String: [NetworkPath]] = [:]
-    /// The nodes outside the plan that cannot make tests. Their login is not tried again.
-    var nodesWithoutTests: Set<String> = []
-    var healthSampler = WorkloadHealthSampler()
+    lazy var health = RunHealthLog(self)
+    lazy var nodeChecks = NodeChecks(self, health: health)
     var clusterEventHandler: (@Sendable (ClusterWatchEvent, Instant) -> Void)?
     private var readiness = NodeReadyConditionTracker()
     var waitThrottle = WaitMessageThrottle()
@@ -46,8 +38,6 @@ package actor RunExecutor {
     var stepWaits: [String: WaitDescription] = [:]
     /// The steps that wait for their next safety checks, by node or task. The end of the stream wakes a step.
     var waitingSteps: [String: AsyncStream<Void>.Continuation] = [:]
-    /// Nil unless the run records its baseline now.
-    var baselineDraft: BaselineDraft?
     /// How far the run had progressed at the moment when this Evenkeel process started or resumed it.
     var start: RunStatus.ProgressAtStartOrResume?
     nonisolated let steps = RunningStepTracker()
@@ -135,7 +125,7 @@ package actor RunExecutor {
         if past.isEmpty {
             try await journal.begin(setup.run)
         } else {
-            healthSampler = WorkloadHealthSampler(after: try await journal.samples(of: setup.run.id))
+            try await health.resume()
         }
         ownershipID = try await journal.ownershipID(of: setup.run.id)
         for entry in past { applyToState(entry) }

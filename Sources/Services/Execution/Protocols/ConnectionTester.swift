@@ -36,11 +36,3 @@ package struct ConnectionTestBatch: Sendable {
         (self.tests, self.origin, self.asRoot, self.timeoutSeconds) = (tests, origin, asRoot, timeoutSeconds)
     }
 }
-
-package struct ConnectionAnswer: Hashable, Sendable {
-    package var result: ConnectionResult
-    /// The server and the name of a DNS query, or a source port. `mark_translations` in `library/connections.sh` adds a word.
-    package var details: [String]
-
-    package init(_ result: ConnectionResult, details: [String] = []) { (self.result, self.details) = (result, details) }
-}

@@ -1,19 +1,18 @@
 import ClusterModel
-import Rollout
 
 /// A request to the API server or the etcd of one machine. `library/own-servers.sh` reads the raw values.
-enum OwnServerRequest: String {
+package enum OwnServerRequest: String {
     case etcd, clients, kubelets, tokens, logs, extensions, admission
     /// The test has the name `keys:A+B`. A and B stand for the keys that the server had before the steps.
     case keys
 
-    init?(_ test: ConnectionTest) {
+    package init?(_ test: ConnectionTest) {
         guard test.kind == .ownServer, let name = test.name else { return nil }
         self.init(rawValue: String(name.prefix { $0 != ":" }))
     }
 
     /// True if the answer depends on pods elsewhere in the cluster, such as a webhook.
-    var needsOtherPods: Bool { self == .extensions || self == .admission }
+    package var needsOtherPods: Bool { self == .extensions || self == .admission }
 
     var failureText: LocalizableMessage {
         switch self {

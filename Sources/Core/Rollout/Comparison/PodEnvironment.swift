@@ -1,7 +1,7 @@
 import ClusterModel
 
 /// Something that each new pod gets from its node. `library/pod-environment.sh` reads the raw values, and has the limits.
-enum PodEnvironment: String, CaseIterable {
+package enum PodEnvironment: String, CaseIterable {
     case token, files, processes, descriptors, memory, privileges, disk, programs, hairpin
 
     var failureText: LocalizableMessage {

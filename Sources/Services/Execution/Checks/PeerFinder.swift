@@ -1,11 +1,16 @@
 import BackendAPI
 import ClusterModel
-import Planning
 import Rollout
 import Support
 
-/// Chooses the nodes and the pods with which the connections of a node in maintenance are tried.
-extension RunExecutor {
+/// Finds the nodes and the pods with which the connections of a node in maintenance are tried.
+actor PeerFinder: RunPart {
+    unowned let executor: RunExecutor
+    /// The nodes outside the plan that cannot make tests. Their login is not tried again.
+    private var nodesWithoutTests: Set<String> = []
+
+    init(_ executor: RunExecutor) { self.executor = executor }
+
     private static let maxPeers = 2
     /// The search for peers ends after this many logins, because a site might allow none outside the plan.
     private static let maxPeerLogins = 4
@@ -17,20 +22,22 @@ extension RunExecutor {
         _ connections: ConnectionChecker
     ) async -> NodeSurroundings {
         var around = NodeSurroundings(node: name)
-        guard let cluster = stateMachine.run.cluster else { return around }
+        guard let cluster = run.cluster else { return around }
         for node in cluster.nodes {
             for address in node.addresses.union([node.address].compactMap(\.self)) {
                 around.nodesByAddress[address] = node.name
             }
         }
-        let (others, servers) = (nodesInService(except: name), cluster.snapshot.controlPlane.members)
+        let (others, servers) = (
+            ControlNodes.nodesInService(except: name, in: run), cluster.snapshot.controlPlane.members
+        )
         let clients = Set(inUse.ports.flatMap(\.clients).compactMap { around.nodesByAddress[$0] })
         let peers = await peers(of: name, connections)
         around.peers = peers.map(\.name)
         async let destinations = destinationsOfPods(on: peers, thatCanMoveTo: name, connections)
         let clientNodes = await testingNodes(among: others.filter { clients.contains($0.name) }, limit: 3, connections)
         around.clientNodes = Set(clientNodes.map(\.name))
-        around.kubeletPort = stateMachine.run.recorded.nodeBaselines[name]?.offer["kubelet-port"].flatMap { Int($0) }
+        around.kubeletPort = run.recorded.nodeBaselines[name]?.offer["kubelet-port"].flatMap { Int($0) }
         let (controlPlane, workers) = (
             others.filter { servers[$0.name] != nil }, others.filter { servers[$0.name] == nil }
         )
@@ -55,7 +62,7 @@ extension RunExecutor {
         thatCanMoveTo name: String,
         _ connections: ConnectionChecker
     ) async -> [ConnectionTest] {
-        guard let cluster = stateMachine.run.cluster, let node = cluster.node(name) else { return [] }
+        guard let cluster = run.cluster, let node = cluster.node(name) else { return [] }
         let senders = peers.filter { cluster.pods(on: $0.name).contains { cluster.allowsSuccessor(of: $0, on: node) } }
         return await senders.concurrentMap(limit: Self.maxPeers) { peer in
             await tryOrLog { try await connections.destinationsOfPods(on: peer) } ?? []
@@ -64,41 +71,23 @@ extension RunExecutor {
 
     func pathSources(for node: Node, _ connections: ConnectionChecker) async -> PathSources {
         let peers = await peers(of: node.name, connections)
-        let others = Dictionary(uniqueKeysWithValues: nodesInService(except: node.name).map { ($0.name, $0) })
+        let others = Dictionary(
+            uniqueKeysWithValues: ControlNodes.nodesInService(except: node.name, in: run).map { ($0.name, $0) }
+        )
         return PathSources(node: node, others: others, peers: peers)
     }
 
-    /// Returns the Ready nodes on which no step is unfinished. Those come first that will stay so for the longest time:
-    /// the last untouched node of the plan, and the nodes that are back. The nodes outside the plan come last.
-    private func nodesInService(except name: String) -> [Node] {
-        guard let cluster = stateMachine.run.cluster else { return [] }
-        let planned = stateMachine.run.spec.waves.flatMap(\.nodes)
-        let back = planned.filter(stateMachine.run.isBackInService)
-        let untouched = planned.reversed().filter {
-            stateMachine.run.nodes[$0]?.isUntouched == true && !stateMachine.run.isBackInService($0)
-        }
-        // A node with the same role has the same ports and the same firewall.
-        let servers = cluster.snapshot.controlPlane.members
-        let outside = cluster.nodes.map(\.name).filter { stateMachine.run.nodes[$0] == nil }
-        let alike = outside.filter { (servers[$0] == nil) == (servers[name] == nil) }
-        let finished = planned.filter { [.returned, .recovered].contains(stateMachine.run.nodes[$0]?.phase) }
-        var seen: Set = [name]
-        let last: [String] = untouched.first.map { [$0] } ?? []
-        return [last, back, untouched, finished, alike, outside].joined().filter { seen.insert($0).inserted }
-            .compactMap(cluster.node).filter { $0.ready && !$0.isWindows && !$0.isVirtual }
-    }
-
     private func peers(of name: String, _ connections: ConnectionChecker) async -> [Node] {
-        await testingNodes(among: nodesInService(except: name), limit: Self.maxPeers, connections)
+        await testingNodes(among: ControlNodes.nodesInService(except: name, in: run), limit: Self.maxPeers, connections)
     }
 
     private func testingNodes(among nodes: [Node], limit: Int, _ connections: ConnectionChecker) async -> [Node] {
         var found: [Node] = []
         for node in nodes.filter({ !nodesWithoutTests.contains($0.name) }).prefix(Self.maxPeerLogins)
         where found.count < limit {
-            if await connections.canTest(from: node, running: stateMachine.run.cluster?.pods(on: node.name) ?? []) {
+            if await connections.canTest(from: node, running: run.cluster?.pods(on: node.name) ?? []) {
                 found.append(node)
-            } else if stateMachine.run.nodes[node.name] == nil {
+            } else if run.nodes[node.name] == nil {
                 nodesWithoutTests.insert(node.name)
             }
         }

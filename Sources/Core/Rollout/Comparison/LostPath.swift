@@ -1,11 +1,14 @@
-import ClusterModel
-import Rollout
+package import ClusterModel
 
 /// A path that worked before a node's steps, and fails now.
-struct LostPath: Sendable {
-    var path: NetworkPath
+package struct LostPath: Sendable {
+    package var path: NetworkPath
     var source: NetworkPath.Source
     var answer: ConnectionAnswer
+
+    package init(path: NetworkPath, source: NetworkPath.Source, answer: ConnectionAnswer) {
+        (self.path, self.source, self.answer) = (path, source, answer)
+    }
 
     /// Describes the losses in the user's words. Ports that fail in the same way share a sentence.
     static func texts(of losses: [LostPath], on node: String) -> [LocalizableMessage] {
@@ -66,7 +69,7 @@ struct LostPath: Sendable {
 }
 
 extension NetworkPath {
-    var registry: String? { test.kind == .image ? test.name.map { String($0.prefix { $0 != "/" }) } : nil }
+    package var registry: String? { test.kind == .image ? test.name.map { String($0.prefix { $0 != "/" }) } : nil }
 
     /// The run reports this check as skipped if it cannot try the path.
     var check: SkippedCheck {
@@ -74,7 +77,7 @@ extension NetworkPath {
         return destination == .probePod ? .connectionsToPods : needsProbePod ? .connectionsFromPods : .connectionsInUse
     }
 
-    func lacksSourceNAT(_ answer: ConnectionAnswer) -> Bool {
+    package func lacksSourceNAT(_ answer: ConnectionAnswer) -> Bool {
         needsSourceNAT == true && answer.details.contains("untranslated")
     }
 
@@ -98,7 +101,7 @@ extension NetworkPath {
     }
 
     /// Names the path as the subject of a sentence.
-    var title: LocalizableMessage {
+    package var title: LocalizableMessage {
         let to = destinationText(node: "the machine")
         switch test.kind {
         case .tcp where destination != .node && destination != .probePod: return "the connection to \(to)"
