@@ -64,6 +64,8 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case awaitScript(task: BetweenWavesTask)
     /// Write the event to the journal, and pass it back to the state machine.
     case record(RunEvent)
+    /// Answer the ``Inquiry`` of this event before any other action starts, and record its events.
+    case inquire(before: RunEvent)
     /// Call the state machine again at this time, unless something else happens first.
     case wake(at: Instant)
     /// End the run.
@@ -80,7 +82,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case recordBaseline, retestNode, compareMachine, uncordon, deleteProbePod, reachPods, observeServices
         case measureNode, tryConnections, recheckPermission, runBeforeDrain, runAfterReturn
         case copyNodeMetadata = "inherit"
-        case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, wake, conclude
+        case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, inquire, wake, conclude
     }
 
     private enum CheckGateCodingKeys: String, CodingKey {
@@ -111,7 +113,8 @@ extension RunEffect {
             .deleteProbePod(let node, _), .measureNode(let node), .tryConnections(let node),
             .runBeforeDrain(let node), .runAfterReturn(let node):
             node
-        case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record, .wake,
+        case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record,
+            .inquire, .wake,
             .conclude, .recordBaseline, .reachPods, .observeServices, .recheckPermission:
             nil
         }

@@ -1,6 +1,6 @@
 package import ClusterModel
 package import Planning
-import Rollout
+package import Rollout
 package import Support
 
 /// Checks against the live cluster that a wave is safe to start.

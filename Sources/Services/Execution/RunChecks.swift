@@ -1,6 +1,12 @@
 package import BackendAPI
+package import ClusterModel
 import Rollout
 import Support
+
+/// Moves the primary role to another pod, such as a database replica. Returns the reason for a failure, or nil.
+///
+/// `successor` is a healthy pod of the same workload, if there is one.
+package typealias PrimarySwitchover = @Sendable (_ primary: Pod, _ successor: Pod?) async throws -> String?
 
 /// What protects the workloads during a run. No member has a default, so a caller cannot leave one off by omission.
 package struct RunChecks: Sendable {

@@ -5,6 +5,7 @@ import Synchronization
 /// An input to the main loop of a run.
 enum RunExecutorMessage: Sendable {
     case attemptFailed(RunEffect, FailedAttempt)
+    case validationFailed(wave: Int, reason: LocalizableMessage?)
     case tick
     case snapshot(Cluster)
     case changed(ClusterChange)

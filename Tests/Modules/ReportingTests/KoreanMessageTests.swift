@@ -26,6 +26,9 @@ struct KoreanMessageTests {
         "… has changed since this run brought it to other nodes: …",
         "nodes get the new one unless their upload is done, as on …: copy it there yourself, then resume, "
             + "or end this run with `…` and plan again",
+        "allocatable … (was …, is …)", "the condition …=False", "room for …, because of the … …",
+        "… was uncordoned before its maintenance had ended: it is drained again first",
+        "…: … came to it since it was drained: it is drained again first",
         "e: ", "could not", "no such", "not found", "no space", "timed out", ", as before", " but …", " with kubelet …",
         "… has", "… and … more have", ", for … at most", "…: waits until … ended…", "…: the window has ended, …: …",
         "the machine at … is not ……, by its boot id: correct the address of … in the settings or in ~/.ssh/config",

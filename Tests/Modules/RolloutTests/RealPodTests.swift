@@ -110,7 +110,12 @@ struct RealPodTests {
         var machine = inSecondWave(pods: [Self.only, .named("p", on: "b")])
         machine.workloads[0].replicas = 1
         let tested = RunEvent.firstNodeTested(node: "a", pod: nil)
-        #expect(machine.observe() == [.record(tested)])
+        let gap = RunEvent.checkSkipped(
+            check: .realPod,
+            reason: "no pod that can be spared has moved to \("a")",
+            node: "a"
+        )
+        #expect(machine.observe() == [.record(gap), .record(tested)])
         #expect(machine.record(tested).evictedPods == ["only"])
     }
 

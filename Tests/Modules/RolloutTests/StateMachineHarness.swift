@@ -4,7 +4,8 @@ import Rollout
 
 /// Drives a `RunStateMachine` with a small cluster that the test can change freely.
 ///
-/// Each method that sends an input returns the resulting effects, without timers and connections to pods.
+/// Each method that sends an input returns the resulting effects, without timers and connections to pods. An inquiry
+/// appears as the record of its event.
 struct StateMachineHarness {
     static let start = Instant(milliseconds: 1_000_000)
     static let web = WorkloadID(kind: "Deployment", namespace: "shop", name: "web")
@@ -58,10 +59,11 @@ struct StateMachineHarness {
         after duration: Duration = .zero
     ) -> [RunEffect] {
         now = now + duration
-        return stateMachine.handle(input, at: now).filter { effect in
+        return stateMachine.handle(input, at: now).compactMap { effect in
             switch effect {
-            case .wake, .reachPods: false
-            default: true
+            case .wake, .reachPods: nil
+            case .inquire(let event): .record(event)
+            default: effect
             }
         }
     }

@@ -311,6 +311,7 @@ struct JournalFormatTests {
         .runTask(task: task),
         .awaitScript(task: task),
         .record(.resumed),
+        .inquire(before: .finished),
         .wake(at: Instant(milliseconds: 5000)),
         .conclude(.aborted),
     ]
@@ -353,6 +354,7 @@ struct JournalFormatTests {
         case .runTask: #"{"runTask":{\#(taskJSON)}}"#
         case .awaitScript: #"{"awaitScript":{\#(taskJSON)}}"#
         case .record: #"{"record":{"_0":{"resumed":{}}}}"#
+        case .inquire: #"{"inquire":{"before":{"finished":{}}}}"#
         case .wake: #"{"wake":{"at":5000}}"#
         case .conclude: #"{"conclude":{"_0":{"aborted":{}}}}"#
         }

@@ -1,5 +1,5 @@
-package import BackendAPI
-import ClusterModel
+import BackendAPI
+package import ClusterModel
 import Support
 import Synchronization
 

@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 
 /// Handles Swarm jobs. A manager cannot move a job's task: a drain leaves it running, and a service update reruns the
 /// whole job.

@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 
 extension APIStatus {
     /// The meaning of an error response to an eviction request.

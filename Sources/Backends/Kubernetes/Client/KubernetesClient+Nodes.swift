@@ -1,4 +1,4 @@
-package import BackendAPI
+import BackendAPI
 package import ClusterModel
 import HTTP
 import Support

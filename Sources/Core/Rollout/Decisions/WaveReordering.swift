@@ -1,4 +1,4 @@
-import ClusterModel
+package import ClusterModel
 package import Planning
 
 /// Lets other nodes go first while the current wave is not safe.
@@ -16,8 +16,23 @@ package enum WaveReordering {
         }
     }
 
+    /// Returns the event that lets these nodes go before the wave. Nil if that would change nothing.
+    package static func event(
+        starting nodes: [String],
+        insteadOf wave: Wave,
+        because reason: LocalizableMessage,
+        in run: RunView
+    ) -> RunEvent? {
+        if nodes.isEmpty || Set(nodes) == Set(wave.nodes) { return nil }
+        return run.recorded.replanEvent(
+            reason:
+                "wave \(wave.number) cannot start yet, so \(LocalizableMessage.list(nodes)) can go first: \(reason)",
+            waves: waves(beginningWith: nodes, in: run)
+        )
+    }
+
     /// Returns the remaining waves, with the given nodes moved into a new first wave.
-    package static func waves(beginningWith first: [String], in run: RunView) -> [PlannedWave] {
+    private static func waves(beginningWith first: [String], in run: RunView) -> [PlannedWave] {
         guard let currentWave = run.currentWave else { return [] }
         let sameVersion = waves(withVersionOf: currentWave, in: run)
         let others = sameVersion.compactMap { wave in

@@ -21,6 +21,12 @@ protocol NodeRule: Sendable {
     func decide(for node: NodeInWave, in run: RunView) -> Decision?
 }
 
+/// Decides whether a script may start on a machine.
+protocol PermissionRule: Sendable {
+    /// Returns nil if this rule allows the script.
+    func decide(on request: PermissionRequest, in run: RunView) -> PermissionRequest.Decision?
+}
+
 /// The order of all rules. In each list but `background`, the first rule that answers wins. A new rule is one type, and one line here.
 enum Rules {
     static let background: [any BackgroundRule] = [
@@ -62,6 +68,11 @@ enum Rules {
         WaitForServices(),
         WaitForOtherServers(),
         WaitForStartGates(),
+    ]
+
+    static let permission: [any PermissionRule] = [
+        ConfirmLease(), AllowScriptInService(), RequireWatch(), RequireOwnCordon(), RequireEmptyNode(),
+        RequireControlPlaneQuorum(), RequireEtcdQuorum(), ConfirmLeaseAgain(),
     ]
 
     private static let drain: [any NodeRule] = [

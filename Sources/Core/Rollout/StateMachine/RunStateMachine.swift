@@ -16,7 +16,7 @@ package struct RunStateMachine: Sendable {
         run.cacheNodeCounts()
         let effects = RuleEvaluator.nextEffects(in: &run)
         for case .cordon(let node) in effects { run.recordCordonRequest(of: node) }
-        return effects
+        return effects.map { if case .record(let event) = $0 { Inquiry.effect(recording: event, in: run) } else { $0 } }
     }
 
     /// Adds freezes that the settings have got since the run began. Returns false if it knows them all.

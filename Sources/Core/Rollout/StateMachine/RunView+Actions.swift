@@ -44,4 +44,10 @@ extension RunView {
 
     /// The deadline for the current wave to pass its validation against the live cluster. Nil if no wave waits for that.
     package var validationDeadline: Instant? { session.waveStart.deadline(in: self) }
+
+    /// Returns the event that fails the running task with this name, or else the node.
+    func failure(on name: String, _ reason: LocalizableMessage) -> RunEvent {
+        runningTask(named: name).map { .taskFailed(task: $0, reason: reason) }
+            ?? .nodeFailed(node: name, phase: .inMaintenance, reason: reason)
+    }
 }

@@ -81,4 +81,12 @@ extension RunView {
         guard wave.version != nil, let cluster else { return false }
         return wave.nodes.contains(where: cluster.snapshot.controlPlane.contains)
     }
+
+    /// False if the node is skipped, or if a user has asked to skip it.
+    package func shouldRunSteps(on node: String) -> Bool {
+        if let task = runningTask(named: node) {
+            return recorded.progress(of: task).skippedBy == nil
+        }
+        return nodes[node].map { $0.skippedBy == nil && $0.phase != .skipped } ?? false
+    }
 }

@@ -7,6 +7,8 @@ struct NodeChecks: Sendable {
     let machines: MachineCheck
     let connections: ConnectionCheck
     let pods: PodReachCheck
+    let gates: GateCheck
+    let nextPods: NextPodCheck
     let baseline: BaselineRecorder
     let verifier: NodeVerifier
 
@@ -18,6 +20,8 @@ struct NodeChecks: Sendable {
         machines = MachineCheck(executor)
         connections = ConnectionCheck(executor, machines: machines, probePods: probePods, peers: PeerFinder(executor))
         pods = PodReachCheck(executor, health: health)
+        gates = GateCheck(executor, dataOwners: dataOwners)
+        nextPods = NextPodCheck(executor)
         baseline = BaselineRecorder(executor, probePods: probePods, services: services)
         // A new check of a node after its steps is one entry here.
         let afterSteps: [any ReturnCheck] = [machines, NodeOfferCheck(executor)]

@@ -1,6 +1,7 @@
 import BackendAPI
 package import ClusterModel
 import Planning
+import Rollout
 
 /// The cluster API for a manual drain. It records the user, not a run, as having cordoned the node. The node stays
 /// cordoned afterwards.

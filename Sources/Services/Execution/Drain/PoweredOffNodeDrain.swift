@@ -75,7 +75,7 @@ package struct PoweredOffNodeDrain: Sendable {
                 seconds: time.now.since(record.startedAt).seconds
             )
         } catch {
-            try await write(.halted(reason: "\(error)"))
+            try await write(ProcessVerdict.halt(afterAPIError: "\(error)", isUnreachable: false))
             throw error
         }
     }

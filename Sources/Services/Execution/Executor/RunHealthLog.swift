@@ -12,7 +12,7 @@ actor RunHealthLog: RunPart {
 
     /// Continues after the samples of an earlier process.
     func resume() async throws {
-        sampler = WorkloadHealthSampler(after: try await executor.journal.samples(of: setup.run.id))
+        sampler = WorkloadHealthSampler(after: try await journal.samples(of: setup.run.id))
     }
 
     func record(_ cluster: Cluster) async throws { try await write(sampler.samples(of: cluster, at: time.now)) }
@@ -28,6 +28,6 @@ actor RunHealthLog: RunPart {
     func recordGap(since: Instant) async throws { try await write(sampler.beginGap(at: since)) }
 
     private func write(_ samples: [RunHealthSample]) async throws {
-        if !samples.isEmpty { try await executor.journal.recordSamples(samples, run: setup.run.id) }
+        if !samples.isEmpty { try await journal.recordSamples(samples, run: setup.run.id) }
     }
 }

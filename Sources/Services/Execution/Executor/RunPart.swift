@@ -17,9 +17,10 @@ extension RunPart {
     nonisolated var unownedExecutor: UnownedSerialExecutor { executor.unownedExecutor }
 
     nonisolated var setup: RunExecutorConfiguration { executor.setup }
-    nonisolated var control: any ClusterMaintenanceAPI { executor.control }
-    nonisolated var shell: any NodeShell { executor.shell }
-    nonisolated var checks: RunChecks { executor.checks }
+    nonisolated var control: any ClusterMaintenanceAPI { executor.ports.control }
+    nonisolated var shell: any NodeShell { executor.ports.shell }
+    nonisolated var journal: any RunJournal { executor.ports.journal }
+    nonisolated var checks: RunChecks { executor.ports.checks }
 
     /// The run at this moment. Read it again after each `await`.
     var run: RunView { executor.assumeIsolated { $0.view } }
@@ -33,7 +34,7 @@ extension RunPart {
     /// Lets the main loop record the events, and then decide again.
     nonisolated func enqueue(_ events: [RunEvent]) { executor.enqueue(.outcome(events, of: nil)) }
 
-    nonisolated func report(_ update: RunProgressUpdate) { executor.report(update) }
+    nonisolated func report(_ update: RunProgressUpdate) { executor.ports.report(update) }
 
     /// Records that a check is not made for the node, or for the whole run.
     func skip(_ check: SkippedCheck, on node: String? = nil, because reason: LocalizableMessage) async throws {

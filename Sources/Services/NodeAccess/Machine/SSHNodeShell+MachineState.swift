@@ -1,6 +1,7 @@
 package import ClusterModel
 import Config
 package import Execution
+package import Rollout
 import SSH
 import Support
 

@@ -1,4 +1,5 @@
-package import BackendAPI
+import BackendAPI
+package import ClusterModel
 
 /// The simulated API calls of a run: cordon, uncordon, evict and delete.
 extension SimulatedCluster {

@@ -1,6 +1,7 @@
 import ClusterModel
 package import Execution
 import Planning
+import Rollout
 import Support
 import Synchronization
 

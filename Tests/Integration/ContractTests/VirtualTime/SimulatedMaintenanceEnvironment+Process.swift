@@ -150,7 +150,7 @@ extension SimulatedMaintenanceEnvironment {
         guard let worker = process?.worker else { return [] }
         var (time, inputs) = (Duration.seconds(2), [RunInput]())
         switch effect {
-        case .record(let event): return [.recorded(event)]
+        case .record(let event), .inquire(let event): return [.recorded(event)]
         case .conclude: return []
         case .wake(let moment):
             let wake = max(moment + (.zero - lead), now + .seconds(1))

@@ -245,7 +245,7 @@ struct VirtualTimeRun {
             let hasProbe = (node.utf8.last ?? 0).isMultiple(of: 2)
             return [hasProbe ? .podStarted(node: node, pod: nil) : .probeUnavailable(node: node, reason: nil)]
         case .runTask(let task): return [.taskFinished(task: task)]
-        case .record(let event): return [event]
+        case .record(let event), .inquire(let event): return [event]
         case .rebalance(let mayMove):
             if let event = Rebalancing.nextRelocation(mayMove: mayMove, in: machine.run) { return [event] }
             take(machine.handle(.dropped(effect), at: cluster.now))

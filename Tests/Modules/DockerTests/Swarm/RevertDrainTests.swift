@@ -1,4 +1,5 @@
 import BackendAPI
+import ClusterModel
 import Testing
 
 @testable import Docker

@@ -1,0 +1,22 @@
+package import ClusterModel
+
+/// Tells whether a machine that has not answered since its reboot may get the site's reset command.
+package enum ResetVerdict {
+    /// A machine without an answer over SSH might only be cut off from this computer.
+    ///
+    /// - Parameter isOutOfEtcd: true if a machine without a Node object is missing in etcd.
+    package static func objection(
+        toResetOf name: String,
+        rebootedFrom bootID: String,
+        isOutOfEtcd: Bool,
+        in run: RunView
+    ) -> LocalizableMessage? {
+        if run.recorded.resets[name] == bootID { return "resetCommand has already run for this reboot" }
+        guard let cluster = run.cluster else { return "the cluster cannot be seen" }
+        guard let node = cluster.node(name) else {
+            return isOutOfEtcd ? nil : "nothing shows that it is out of service"
+        }
+        if node.ready { return "the cluster shows it as Ready" }
+        return node.unschedulable ? nil : "it is not cordoned any more"
+    }
+}
