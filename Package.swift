@@ -11,12 +11,13 @@ let strict: [SwiftSetting] = [
 
 /// A debug build optimises these modules too, because the tests make thousands of plans. `make demo` and
 /// `make test ONLY=TARGET` turn this off, to start sooner.
-let optimised = Context.environment["EVENKEEL_UNOPTIMISED"] == nil ? ["ClusterModel", "Planning"] : []
+let optimised =
+    Context.environment["EVENKEEL_UNOPTIMISED"] == nil ? ["ClusterModel", "PlanModel", "Planning", "Verifier"] : []
 
 /// A release optimises these modules for size. They are large, and no plan or run spends its time in them.
 let optimisedForSize = [
-    "BackendAPI", "Config", "Docker", "ECS", "EvenkeelCommands", "Execution", "KubernetesReleases", "Monitoring",
-    "NodeAccess", "Operations", "RemoteAgent", "Reporting", "Simulation", "Storage",
+    "Agent", "BackendAPI", "Config", "Desk", "Docker", "ECS", "EvenkeelCommands", "Execution", "KubernetesReleases",
+    "Monitoring", "NodeAccess", "NodeAPI", "Operations", "Orders", "Reporting", "Scheduler", "Simulation", "Storage",
 ]
 
 /// A target has the name of its folder.
@@ -95,13 +96,20 @@ let package = Package(
         // A module imports only modules above it. `ImportTests` has the exact rules.
         // The core modules do no input or output.
         module("Core/ClusterModel"),
+        module("Core/EmbeddedTables"),
         module(
             "Core/KubernetesReleases",
-            ["CEmbeddedFiles", "ClusterModel"],
+            ["CEmbeddedFiles", "ClusterModel", "EmbeddedTables"],
             embedded: ["add-ons.json", "kubernetes.json"]
         ),
-        module("Core/Planning", ["ClusterModel", "KubernetesReleases"]),
-        module("Core/Rollout", ["Availability", "ClusterModel", "Planning"]),
+        module(
+            "Core/PlanModel",
+            ["CEmbeddedFiles", "ClusterModel", "EmbeddedTables", "KubernetesReleases"],
+            embedded: ["findings.json"]
+        ),
+        module("Core/Verifier", ["ClusterModel", "PlanModel"]),
+        module("Core/Planning", ["ClusterModel", "KubernetesReleases", "PlanModel", "Verifier"]),
+        module("Core/Rollout", ["Availability", "ClusterModel", "PlanModel", "Planning"]),
         module("Core/Availability", ["ClusterModel"]),
 
         systemLibrary("CLibCrypto", pkgConfig: "libcrypto", debianPackage: "libssl-dev"),
@@ -118,69 +126,95 @@ let package = Package(
         module("Infrastructure/Support", ["ClusterModel", logging, yams]),
         module("Infrastructure/BuiltInPlaybooks", ["CEmbeddedFiles"]),
         module("Infrastructure/Config", ["BuiltInPlaybooks", "ClusterModel", "Support", yams]),
-        module("Infrastructure/LibCrypto", ["CLibCrypto", "CLibCryptoInit"]),
-        module("Infrastructure/HTTP", ["CLibCryptoInit", "CLibCurl", logging, systemPackage]),
+        module("Infrastructure/LibCrypto", ["CLibCrypto"]),
+        module("Infrastructure/HTTP", ["CLibCurl", logging, systemPackage]),
         module(
             "Infrastructure/SSH",
             ["CLibSSH2", "CUnixSockets", "ClusterModel", "LibCrypto", deque, logging, nioCore, nioPosix]
         ),
 
-        module("Backends/BackendAPI", ["ClusterModel", "Support"]),
+        module("Interfaces/BackendAPI", ["ClusterModel", "Support"]),
+        module("Interfaces/NodeAPI", ["ClusterModel", "Config", "PlanModel", "Rollout", "Support"]),
+
         module(
-            "Backends/Kubernetes",
+            "Adapters/Kubernetes",
             [
                 "BackendAPI", "CZlib", "ClusterModel", "HTTP", "KubernetesReleases", "LibCrypto", "Support", subprocess,
                 systemPackage, yams,
             ]
         ),
-        module("Backends/Docker", ["BackendAPI", "ClusterModel", "HTTP", "Support"]),
-        module("Backends/ECS", ["BackendAPI", "ClusterModel", "LibCrypto", "Support"]),
+        module("Adapters/Docker", ["BackendAPI", "ClusterModel", "HTTP", "Support"]),
+        module("Adapters/ECS", ["BackendAPI", "ClusterModel", "LibCrypto", "Support"]),
+        module(
+            "Adapters/NodeAccess",
+            [
+                "BuiltInPlaybooks", "ClusterModel", "Config", "KubernetesReleases", "NodeAPI", "Rollout", "SSH",
+                "Support", nioCore, nioPosix, subprocess, systemPackage,
+            ]
+        ),
+        module("Adapters/Storage", ["Availability", "ClusterModel", "Rollout", "Support", grdb]),
 
         module(
             "Services/Execution",
-            ["Availability", "BackendAPI", "ClusterModel", "Config", "Planning", "Rollout", "Support"]
-        ),
-        module(
-            "Services/NodeAccess",
             [
-                "BuiltInPlaybooks", "ClusterModel", "Config", "Execution", "KubernetesReleases", "Rollout", "SSH",
-                "Support", nioCore,
-                nioPosix, subprocess, systemPackage,
+                "Availability", "BackendAPI", "ClusterModel", "Config", "NodeAPI", "PlanModel", "Planning", "Rollout",
+                "Support", "Verifier",
             ]
         ),
-        module("Services/Storage", ["Availability", "ClusterModel", "Rollout", "Support", grdb]),
         module(
             "Services/Monitoring",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "NodeAccess",
+                "Availability", "BackendAPI", "ClusterModel", "Config", "HTTP", "LibCrypto", "NodeAPI", "NodeAccess",
                 "Rollout", "SSH", "Storage", "Support", nioCore, nioPosix, subprocess, systemPackage,
             ]
         ),
         module(
             "Services/Reporting",
-            ["Availability", "CEmbeddedFiles", "ClusterModel", "Planning", "Rollout", "Support"],
+            ["Availability", "CEmbeddedFiles", "ClusterModel", "PlanModel", "Planning", "Rollout", "Support"],
             embedded: ["HTML/page.css"]
         ),
         module(
             "Services/Operations",
             [
                 "Availability", "BackendAPI", "CBuildCommit", "ClusterModel", "Config", "Execution",
-                "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess", "Planning", "Reporting", "Rollout",
-                "SSH", "Storage", "Support", nioPosix,
+                "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAPI", "NodeAccess", "PlanModel", "Planning",
+                "Reporting", "Rollout", "SSH", "Storage", "Support", "Verifier", nioPosix,
             ]
         ),
         module(
-            "Services/RemoteAgent",
+            "Services/Orders",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "Monitoring",
-                "Operations", "Planning", "Reporting", "Rollout", "Support", subprocess, systemPackage,
+                "Availability", "ClusterModel", "Config", "Execution", "HTTP", "LibCrypto", "Monitoring", "NodeAPI",
+                "Operations", "PlanModel", "Reporting", "Rollout", "Support", subprocess, systemPackage,
+            ]
+        ),
+        module(
+            "Services/Scheduler",
+            [
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "Monitoring", "NodeAPI",
+                "Operations", "PlanModel", "Reporting", "Rollout", "Support", subprocess, systemPackage,
+            ]
+        ),
+        module(
+            "Services/Desk",
+            [
+                "Availability", "ClusterModel", "Config", "Execution", "LibCrypto", "Operations", "Orders",
+                "PlanModel", "Reporting", "Rollout", "Support", subprocess, systemPackage,
+            ]
+        ),
+        module(
+            "Services/Agent",
+            [
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "LibCrypto", "Monitoring",
+                "NodeAPI", "Operations", "Orders", "PlanModel", "Reporting", "Rollout", "Scheduler", "Support",
             ]
         ),
         module(
             "Services/Simulation",
             [
-                "BackendAPI", "CEmbeddedFiles", "ClusterModel", "Config", "Execution", "Planning", "Reporting",
-                "Rollout", "Support", deque, heap, nioCore, nioHTTP1, nioPosix, subprocess, systemPackage,
+                "BackendAPI", "CEmbeddedFiles", "ClusterModel", "Config", "Execution", "NodeAPI", "PlanModel",
+                "Planning", "Reporting", "Rollout", "Support", deque, heap, nioCore, nioHTTP1, nioPosix, subprocess,
+                systemPackage,
             ],
             embedded: ["Demo/Scripts"]
         ),
@@ -188,10 +222,11 @@ let package = Package(
         module(
             "CLI/EvenkeelCommands",
             [
-                "Availability", "BackendAPI", "CEmbeddedFiles", "CMalloc", "ClusterModel", "Config", "Docker", "ECS",
-                "Execution", "HTTP", "Kubernetes", "KubernetesReleases", "LibCrypto", "Monitoring", "NodeAccess",
-                "Operations", "Planning", "RemoteAgent", "Reporting", "Rollout", "SSH", "Simulation", "Storage",
-                "Support", argumentParser, nioCore, nioHTTP1, nioPosix, systemPackage, unixSignals,
+                "Agent", "Availability", "BackendAPI", "CEmbeddedFiles", "CMalloc", "ClusterModel", "Config", "Desk",
+                "Docker", "ECS", "Execution", "HTTP", "Kubernetes", "Monitoring", "NodeAPI", "NodeAccess",
+                "Operations", "Orders", "PlanModel", "Planning", "Reporting", "Rollout", "SSH", "Scheduler",
+                "Simulation", "Storage", "Support", "Verifier", argumentParser, nioCore, nioHTTP1, nioPosix,
+                systemPackage, unixSignals,
             ],
             embedded: ["Board/Page"]
         ),
@@ -222,34 +257,34 @@ let package = Package(
         tests(
             "Modules/DockerTests",
             [
-                "BackendAPI", "ClusterModel", "Docker", "HTTP", "Planning", "Support", "TestBackendContract",
-                "TestClocks", "TestServers", "TestSupport", nioHTTP1,
+                "BackendAPI", "ClusterModel", "Docker", "HTTP", "PlanModel", "Planning", "Support",
+                "TestBackendContract", "TestClocks", "TestServers", "TestSupport", nioHTTP1,
             ],
             data: ["Swarm/Recordings"]
         ),
         tests(
             "Modules/ECSTests",
             [
-                "BackendAPI", "ClusterModel", "Config", "ECS", "Execution", "FakeECS", "LibCrypto", "Planning",
-                "Rollout", "Simulation", "Support", "TestBackendContract", "TestClocks", "TestSupport",
+                "BackendAPI", "ClusterModel", "Config", "ECS", "Execution", "FakeECS", "LibCrypto", "NodeAPI",
+                "PlanModel", "Planning", "Rollout", "Simulation", "Support", "TestBackendContract", "TestClocks",
+                "TestSupport",
             ]
         ),
         tests(
             "Modules/EvenkeelCommandsTests",
             [
                 "Availability", "BackendAPI", "ClusterModel", "Config", "ECS", "EvenkeelCommands", "Execution",
-                "FakeECS", "Monitoring", "NodeAccess", "Operations", "Planning", "Reporting", "Rollout", "SSH",
-                "Simulation", "Storage", "Support", "TestClocks", "TestServers", "TestSupport", "evenkeel",
-                argumentParser, grdb,
-                nioCore, nioHTTP1, nioPosix, subprocess, systemPackage, yams,
+                "FakeECS", "Monitoring", "NodeAPI", "NodeAccess", "Operations", "PlanModel", "Planning", "Reporting",
+                "Rollout", "SSH", "Simulation", "Storage", "Support", "TestClocks", "TestServers", "TestSupport",
+                "evenkeel", argumentParser, grdb, nioCore, nioHTTP1, nioPosix, subprocess, systemPackage, yams,
             ],
             data: ["Golden", "Output/Golden", "RealWorldCases", "Snapshots"]
         ),
         tests(
             "Modules/ExecutionTests",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "Operations", "Planning",
-                "Reporting", "Rollout", "Simulation", "Support", "TestClocks", "TestSupport",
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "NodeAPI", "Operations",
+                "PlanModel", "Planning", "Reporting", "Rollout", "Simulation", "Support", "TestClocks", "TestSupport",
             ]
         ),
         tests("Modules/HTTPTests", ["HTTP", "TestServers", nioHTTP1]),
@@ -274,24 +309,27 @@ let package = Package(
         tests(
             "Modules/NodeAccessTests",
             [
-                "ClusterModel", "Config", "Execution", "NodeAccess", "Rollout", "SSH", "Support", "TestClocks",
-                "TestServers", "TestSupport", nioPosix,
+                "ClusterModel", "Config", "Execution", "NodeAPI", "NodeAccess", "PlanModel", "Rollout", "SSH",
+                "Support", "TestClocks", "TestServers", "TestSupport", nioPosix,
             ]
         ),
-        tests("Modules/PlanningTests", ["ClusterModel", "Config", "Execution", "Planning", "TestSupport"]),
+        tests(
+            "Modules/PlanningTests",
+            ["ClusterModel", "Config", "Execution", "PlanModel", "Planning", "TestSupport", "Verifier"]
+        ),
         tests(
             "Modules/RemoteAgentTests",
             [
-                "BackendAPI", "ClusterModel", "Execution", "Operations", "Planning", "RemoteAgent", "Reporting",
-                "Rollout", "Support", "TestSupport", subprocess, systemPackage,
+                "Agent", "BackendAPI", "ClusterModel", "Config", "Desk", "Execution", "Operations", "Orders",
+                "PlanModel", "Reporting", "Rollout", "Support", "TestSupport", subprocess, systemPackage,
             ]
         ),
         tests(
             "Modules/ReportingTests",
-            ["Availability", "ClusterModel", "Planning", "Reporting", "Rollout", "TestSupport"],
+            ["Availability", "ClusterModel", "PlanModel", "Planning", "Reporting", "Rollout", "TestSupport"],
             data: ["Golden"]
         ),
-        tests("Modules/RolloutTests", ["Availability", "ClusterModel", "Planning", "Rollout"]),
+        tests("Modules/RolloutTests", ["ClusterModel", "PlanModel", "Planning", "Rollout"]),
         tests(
             "Modules/SSHTests",
             ["LibCrypto", "SSH", "TestServers", "TestSupport", nioCore, nioPosix],
@@ -300,14 +338,14 @@ let package = Package(
         tests(
             "Modules/SimulationTests",
             [
-                "BackendAPI", "ClusterModel", "Execution", "HTTP", "Planning", "Reporting", "Rollout", "Simulation",
-                "Support", "TestSupport",
+                "BackendAPI", "ClusterModel", "Execution", "HTTP", "PlanModel", "Planning", "Reporting", "Rollout",
+                "Simulation", "Support", "TestSupport",
             ],
             data: ["FakeKubernetes/Recordings"]
         ),
         tests(
             "Modules/StorageTests",
-            ["Availability", "ClusterModel", "Planning", "Rollout", "Storage", "TestSupport", grdb]
+            ["Availability", "ClusterModel", "PlanModel", "Planning", "Rollout", "Storage", "TestSupport", grdb]
         ),
         tests(
             "Integration/ConformanceTests",
@@ -316,17 +354,16 @@ let package = Package(
         tests(
             "Integration/ContractTests",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "Kubernetes", "Monitoring",
-                "Planning", "RemoteAgent", "Reporting", "Rollout", "RunScenarios", "Simulation", "Storage", "Support",
-                "TestBackendContract", "TestClocks", "TestSupport",
+                "Availability", "BackendAPI", "ClusterModel", "Config", "Execution", "HTTP", "Kubernetes",
+                "Monitoring", "Orders", "PlanModel", "Planning", "Reporting", "Rollout", "RunScenarios", "Scheduler",
+                "Simulation", "Storage", "Support", "TestBackendContract", "TestClocks", "TestSupport",
             ]
         ),
         tests(
             "Integration/ScenarioTests",
             [
-                "Availability", "BackendAPI", "ClusterModel", "Kubernetes", "KubernetesReleases", "Planning",
-                "Reporting", "Rollout",
-                "Simulation", "TestSupport", yams,
+                "Availability", "BackendAPI", "ClusterModel", "Kubernetes", "KubernetesReleases", "PlanModel",
+                "Planning", "Reporting", "Rollout", "Simulation", "TestSupport", "Verifier", yams,
             ],
             data: ["Golden"]
         ),
@@ -334,8 +371,9 @@ let package = Package(
         .executableTarget(
             name: "Benchmarks",
             dependencies: [
-                "Availability", "ClusterModel", "Kubernetes", "Planning", "Reporting", "Rollout", "SSH", "Simulation",
-                "Storage", "TestSupport", heap, nioCore, nioPosix, subprocess, systemPackage,
+                "Availability", "ClusterModel", "Kubernetes", "PlanModel", "Planning", "Reporting", "Rollout", "SSH",
+                "Simulation", "Storage", "TestSupport", "Verifier", heap, nioCore, nioPosix, subprocess,
+                systemPackage,
             ],
             path: "Benchmarks",
             exclude: ["Data", "ssh-floor.c"],

@@ -1,7 +1,9 @@
 import ClusterModel
 import Foundation
 import Kubernetes
+import PlanModel
 import Planning
+import Verifier
 
 /// Measures reading a snapshot and planning, compared with plain parsers, lower bounds and naive drain orders.
 ///

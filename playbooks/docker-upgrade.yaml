@@ -16,14 +16,7 @@ requires:
   systems: [debian, rhel, suse]
   programs: [systemctl, apt-get|dnf|zypper]
 
-include:
-  - library/files.sh
-  - library/packages.sh
-  - library/apt.sh
-  - library/rpm.sh
-  - library/updates.sh
-  - library/services.sh
-  - library/runtimes.sh
+include: [library/updates.sh]
 
 inputs:
   VERSION:

@@ -21,7 +21,7 @@ requires:
   distributions: [k0s]
   programs: [systemctl, sha256sum, tar, gzip, cmp]
 
-include: [library/files.sh, library/services.sh, library/etcd.sh, library/k0s.sh, library/k0s-backup.sh]
+include: [library/k0s-backup.sh]
 
 inputs:
   PACKAGES:

@@ -24,7 +24,7 @@ requires:
   distributions: [k3s]
   programs: [systemctl, sha256sum]
 
-include: [library/files.sh, library/services.sh, library/etcd.sh, library/rancher.sh, library/rancher-datastore.sh]
+include: [library/rancher-datastore.sh]
 
 inputs:
   PACKAGES:

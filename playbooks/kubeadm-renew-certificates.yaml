@@ -16,9 +16,7 @@ requires:
   distributions: [kubeadm]
   programs: [openssl]
 
-include: [
-  library/files.sh, library/etcd.sh, library/kubeadm.sh, library/kubeadm-checks.sh, library/control-plane-checks.sh,
-  library/static-pods.sh, library/certificates.sh, library/certificate-checks.sh]
+include: [library/certificate-checks.sh]
 
 inputs:
   WITHIN_DAYS:

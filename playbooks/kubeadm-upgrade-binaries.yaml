@@ -20,11 +20,7 @@ requires:
   distributions: [kubeadm]
   programs: [systemctl, unshare, sha256sum]
 
-include: [
-  library/files.sh, library/services.sh, library/packages.sh, library/apt.sh, library/rpm.sh, library/etcd.sh,
-  library/kubeadm.sh, library/images.sh, library/kubeadm-checks.sh, library/kubelet-checks.sh,
-  library/control-plane-checks.sh, library/kubeadm-settings.sh, library/kubeadm-binaries.sh,
-  library/etcd-binaries.sh, library/kubelet-trial.sh, library/control-plane-trial.sh, library/check-group.sh]
+include: [library/etcd-binaries.sh, library/kubelet-trial.sh, library/control-plane-trial.sh, library/check-group.sh]
 
 inputs:
   PACKAGES:

@@ -16,7 +16,7 @@ requires:
   distributions: [kubeadm]
   programs: [systemctl]
 
-include: [library/etcd.sh, library/ansible.sh, library/kubespray.sh]
+include: [library/etcd.sh, library/kubespray.sh]
 
 inputs:
   KUBESPRAY:

@@ -32,9 +32,7 @@ requires:
   distributions: [kubeadm]
   programs: [systemctl, kubeadm, kubelet]
 
-include: [
-  library/files.sh, library/services.sh, library/etcd.sh, library/kubeadm.sh, library/kubeadm-checks.sh,
-  library/kubeadm-join.sh]
+include: [library/kubeadm-join.sh]
 
 inputs:
   ENDPOINT:

@@ -22,15 +22,7 @@ requires:
   distributions: [rke2]
   programs: [systemctl, sha256sum, tar, gzip]
 
-include:
-  - library/files.sh
-  - library/services.sh
-  - library/etcd.sh
-  - library/packages.sh
-  - library/rpm.sh
-  - library/rancher.sh
-  - library/rancher-datastore.sh
-  - library/rke2-rpm.sh
+include: [library/rancher-datastore.sh, library/rke2-rpm.sh]
 
 inputs:
   PACKAGES:

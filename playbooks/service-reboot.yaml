@@ -18,17 +18,7 @@ requires:
   systems: [debian, rhel, suse]
   programs: [apt-get|dnf|zypper]
 
-include:
-  - library/files.sh
-  - library/packages.sh
-  - library/apt.sh
-  - library/rpm.sh
-  - library/services.sh
-  - library/runtimes.sh
-  - library/updates.sh
-  - library/repack.sh
-  - library/way-back.sh
-  - library/reboot.sh
+include: [library/way-back.sh]
 
 inputs:
   PACKAGES:

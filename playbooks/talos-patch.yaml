@@ -14,7 +14,7 @@ requires:
   distributions: [talos]
   programs: [talosctl]
 
-include: [library/etcd.sh, library/talos.sh, library/talos-system.sh]
+include: [library/talos-system.sh]
 
 inputs:
   IMAGE:

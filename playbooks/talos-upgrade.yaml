@@ -17,7 +17,7 @@ requires:
   distributions: [talos]
   programs: [talosctl]
 
-include: [library/etcd.sh, library/talos.sh, library/talos-kubernetes.sh]
+include: [library/talos-kubernetes.sh]
 
 inputs:
   TALOS_CONFIG:

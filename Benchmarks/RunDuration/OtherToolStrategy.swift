@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 
 /// Simulates the drain strategy of another tool on the same cluster with the same timings. Refused evictions are

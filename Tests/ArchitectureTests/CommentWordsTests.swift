@@ -1,6 +1,6 @@
 import Testing
 
-/// Comments name their subject, and use the words of the glossary in `docs/architecture.md`.
+/// Comments name their subject, and use the words of the glossary in `CONTRIBUTING.md`.
 struct CommentWordsTests {
     private static let retiredWords: Set = [
         "somebody", "nobody", "whoever", "anybody", "everybody", "campaign", "campaigns", "serviced", "patience",

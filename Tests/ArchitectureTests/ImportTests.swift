@@ -4,50 +4,64 @@ import Testing
 
 /// Holds which module may import which. The imports are read from the source files.
 struct ImportTests {
-    private static let core = ["ClusterModel", "KubernetesReleases", "Planning", "Rollout", "Availability"]
-    private static let infrastructure = ["Support", "BuiltInPlaybooks", "Config", "LibCrypto", "HTTP", "SSH"]
-    private static let backends = ["BackendAPI", "Kubernetes", "Docker", "ECS"]
-    private static let services = [
-        "Execution", "NodeAccess", "Storage", "Monitoring", "Reporting", "Operations", "RemoteAgent", "Simulation",
+    private static let core = [
+        "ClusterModel", "EmbeddedTables", "KubernetesReleases", "PlanModel", "Verifier", "Planning", "Rollout",
+        "Availability",
     ]
-    /// The modules that every backend and every service may import.
+    private static let infrastructure = ["Support", "BuiltInPlaybooks", "Config", "LibCrypto", "HTTP", "SSH"]
+    private static let interfaces = ["BackendAPI", "NodeAPI"]
+    /// The modules that every adapter and every service may import.
     private static let common = ["ClusterModel", "Support"]
+    /// The modules that the scheduler, the agent and the desk build on.
+    private static let unattended =
+        core + infrastructure + interfaces + ["Execution", "Monitoring", "Reporting", "Operations"]
 
     /// Each module by its folder below `Sources/`, with the modules that it may import.
     private static let rules: [(folder: String, mayImport: [String])] = [
         ("Core/ClusterModel", []),
-        ("Core/KubernetesReleases", ["ClusterModel"]),
-        ("Core/Planning", ["ClusterModel", "KubernetesReleases"]),
+        ("Core/EmbeddedTables", []),
+        ("Core/KubernetesReleases", ["ClusterModel", "EmbeddedTables"]),
+        ("Core/PlanModel", ["ClusterModel", "EmbeddedTables", "KubernetesReleases"]),
+        ("Core/Verifier", ["ClusterModel", "KubernetesReleases", "PlanModel"]),
+        ("Core/Planning", ["ClusterModel", "KubernetesReleases", "PlanModel", "Verifier"]),
         ("Core/Availability", ["ClusterModel"]),
-        ("Core/Rollout", ["ClusterModel", "Planning", "Availability"]),
+        ("Core/Rollout", ["ClusterModel", "PlanModel", "Planning", "Availability"]),
         ("Infrastructure/Support", ["ClusterModel"]),
         ("Infrastructure/BuiltInPlaybooks", []),
         ("Infrastructure/Config", ["ClusterModel", "Support", "BuiltInPlaybooks"]),
         ("Infrastructure/LibCrypto", []),
         ("Infrastructure/HTTP", []),
         ("Infrastructure/SSH", ["ClusterModel", "LibCrypto"]),
-        ("Backends/BackendAPI", common),
-        ("Backends/Kubernetes", common + ["BackendAPI", "KubernetesReleases", "HTTP", "LibCrypto"]),
-        ("Backends/Docker", common + ["BackendAPI", "HTTP"]),
-        ("Backends/ECS", common + ["BackendAPI", "LibCrypto"]),
-        ("Services/Execution", common + core + ["Config", "BackendAPI"]),
+        ("Interfaces/BackendAPI", common),
+        ("Interfaces/NodeAPI", common + ["PlanModel", "Rollout", "Config"]),
+        ("Adapters/Kubernetes", common + ["BackendAPI", "KubernetesReleases", "HTTP", "LibCrypto"]),
+        ("Adapters/Docker", common + ["BackendAPI", "HTTP"]),
+        ("Adapters/ECS", common + ["BackendAPI", "LibCrypto"]),
         (
-            "Services/NodeAccess",
-            common + ["KubernetesReleases", "Rollout", "BuiltInPlaybooks", "Config", "SSH", "Execution"]
+            "Adapters/NodeAccess",
+            common + ["KubernetesReleases", "PlanModel", "Rollout", "BuiltInPlaybooks", "Config", "SSH", "NodeAPI"]
         ),
-        ("Services/Storage", common + ["Rollout", "Availability"]),
+        ("Adapters/Storage", common + ["Rollout", "Availability"]),
+        ("Services/Execution", common + core + interfaces + ["Config"]),
         (
             "Services/Monitoring",
-            common + infrastructure + ["Rollout", "Availability", "BackendAPI"] + services.prefix(3)
+            common + infrastructure + interfaces + ["Rollout", "Availability", "NodeAccess", "Storage"]
         ),
         ("Services/Reporting", common + core),
-        ("Services/Operations", core + infrastructure + ["BackendAPI"] + services.prefix(5)),
         (
-            "Services/RemoteAgent",
-            core + infrastructure + ["BackendAPI", "Execution", "Monitoring", "Reporting", "Operations"]
+            "Services/Operations",
+            core + infrastructure + interfaces + ["NodeAccess", "Storage", "Execution", "Monitoring", "Reporting"]
         ),
-        ("Services/Simulation", common + core + ["Config", "BackendAPI", "Execution", "Reporting"]),
-        ("CLI/EvenkeelCommands", core + infrastructure + backends + services),
+        ("Services/Scheduler", unattended),
+        ("Services/Orders", unattended),
+        ("Services/Desk", unattended + ["Orders"]),
+        ("Services/Agent", unattended + ["Orders", "Scheduler"]),
+        ("Services/Simulation", common + core + interfaces + ["Config", "Execution", "Reporting"]),
+        (
+            "CLI/EvenkeelCommands",
+            unattended + ["Kubernetes", "Docker", "ECS", "NodeAccess", "Storage"]
+                + ["Scheduler", "Orders", "Desk", "Agent", "Simulation"]
+        ),
         ("CLI/evenkeel", ["EvenkeelCommands"]),
     ]
 
@@ -73,7 +87,8 @@ struct ImportTests {
     }
 
     @Test(arguments: [
-        "Core/ClusterModel", "Core/Planning", "Core/Rollout", "Core/Availability", "Services/Simulation/Scheduler",
+        "Core/ClusterModel", "Core/PlanModel", "Core/Verifier", "Core/Planning", "Core/Rollout", "Core/Availability",
+        "Services/Simulation/Scheduler",
     ])
     func `pure code imports no library for input and output`(folder: String) throws {
         for file in try SourceFile.all(in: "Sources/\(folder)") {
@@ -91,13 +106,12 @@ struct ImportTests {
         }
     }
 
-    @Test func `the verifier uses no type of the search or of the preflight checks`() throws {
-        let others = try ["Search", "Preflight"].flatMap { try SourceFile.all(in: "Sources/Core/Planning/\($0)") }
-        let types = Set(others.flatMap(\.topLevelTypes))
-        #expect(types.count > 5)
-        for file in try SourceFile.all(in: "Sources/Core/Planning/Verifier") {
-            let words = file.text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init)
-            #expect(types.intersection(words) == [], "\(file.path)")
+    @Test func `only the scheduler starts a run for an order`() throws {
+        for file in try SourceFile.all(in: "Sources/Services/Agent") {
+            #expect(
+                ["run", "resume", "abort", "undo"].filter { file.text.contains("[\"\($0)\"") } == [],
+                "\(file.path)"
+            )
         }
     }
 
@@ -128,6 +142,6 @@ struct ImportTests {
 
     @Test(arguments: modules)
     func `the architecture page describes the module`(module: String) throws {
-        #expect(try Project.text(of: "docs/architecture.md").contains("| `\(module)` |"))
+        #expect(try Project.text(of: "ARCHITECTURE.md").contains("`\(module)`"))
     }
 }

@@ -4,14 +4,10 @@ import Testing
 
 /// Checks that the documentation is easy to read for non-native speakers of English.
 struct PlainWordsTests {
-    /// All pages except `architecture.md`, which uses the terms of the code.
-    private static func pages() throws -> [MarkdownPage] {
-        try MarkdownPage.all().filter { $0.path != "docs/architecture.md" }
-    }
 
     @Test func `a sentence has 30 words at most, and half of them have no more than 14`() throws {
         var lengths: [Int] = []
-        for page in try Self.pages() {
+        for page in try MarkdownPage.all() {
             for sentence in page.passages.filter(\.isProse).flatMap(\.sentences) {
                 lengths.append(sentence.count)
                 let start = sentence.prefix(6).map(\.text).joined(separator: " ")
@@ -26,7 +22,7 @@ struct PlainWordsTests {
     }
 
     @Test func `the documentation uses no retired term`() throws {
-        for page in try Self.pages() {
+        for page in try MarkdownPage.all() {
             for passage in page.passages {
                 for wrong in ForbiddenWords.wrongNames(in: passage.words.map(\.text)) {
                     let location = "\(page.path):\(passage.words[wrong.index].line)"

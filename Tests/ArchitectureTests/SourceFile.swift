@@ -28,11 +28,4 @@ struct SourceFile {
         )
     }
 
-    var topLevelTypes: [String] {
-        lines.filter { !$0.hasPrefix(" ") && !$0.hasPrefix("//") }.compactMap { line in
-            let words = line.split { !$0.isLetter && !$0.isNumber }
-            let keyword = words.firstIndex { ["struct", "enum", "class", "actor", "protocol"].contains($0) }
-            return keyword.flatMap { words.dropFirst($0 + 1).first }.map(String.init)
-        }
-    }
 }

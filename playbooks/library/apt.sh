@@ -1,4 +1,5 @@
 # shellcheck shell=sh
+# evenkeel include=files.sh,packages.sh
 # Support for .deb files, dpkg and apt. packages.sh documents and calls these functions.
 
 deb_architectures() { dpkg --print-architecture && echo all && dpkg --print-foreign-architectures; }

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Checks the firewall of the next boot. Needs services.sh.
+# evenkeel include=services.sh
+# Checks the firewall of the next boot.
 
 firewall_units='firewalld nftables iptables netfilter-persistent ufw'
 

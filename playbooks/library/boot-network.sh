@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2030,SC2031  # The functions run in the subshell that has set their variables.
+# evenkeel include=grub.sh,machine-state.sh,boot-checks.sh
 # Checks that the next boot sets up the network card, the address and the gateway of this login. Both kernels share these
 # settings, so a trial cannot undo a fault in them.
 

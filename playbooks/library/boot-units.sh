@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # boot-firewall.sh sets $firewall_units.
-# Asks systemd what the next boot starts, and whether its services would start again. Needs services.sh.
+# evenkeel include=boot-firewall.sh,boot-checks.sh
+# Asks systemd what the next boot starts, and whether its services would start again.
 
 check_reboot_allowed() {
   for unit in reboot.target systemd-reboot.service $(unit_property systemd-reboot.service Requires); do

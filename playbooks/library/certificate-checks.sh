@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh, static-pods.sh and certificates.sh set $work, $pki and others.
-# The preflight of a renewal of certificates. It needs certificates.sh, kubeadm-checks.sh and control-plane-checks.sh.
+# evenkeel include=certificates.sh,control-plane-checks.sh
+# The preflight of a renewal of certificates.
 
 # check_authority CA CERTIFICATE: the CA must be able to sign, and must last as long as a new certificate.
 check_authority() {

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # static-pods.sh sets $kubernetes_servers.
-# Renews the certificates that kubeadm manages. It needs static-pods.sh.
+# evenkeel include=static-pods.sh
+# Renews the certificates that kubeadm manages.
 #
 # kubeadm's names and messages are those of Kubernetes, cmd/kubeadm/app/cmd/certs.go.
 

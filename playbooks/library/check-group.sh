@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2034  # The variables are shared with files.sh and kubeadm.sh.
+# evenkeel include=kubeadm.sh
 # Runs the checks of a kubeadm upgrade in one script, so that they unpack each package and ask each question only once.
-# It needs files.sh and kubeadm.sh.
 
 # The unpacked programs stay until the script ends. They must not use up the space that the checks require, so on a
 # disk with little room each check works alone.

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # Evenkeel sets $REPOSITORIES.
-# Lists the connections that a machine and its pods have in use. It opens none. It needs connections.sh.
+# evenkeel include=connections.sh
+# Lists the connections that a machine and its pods have in use. It opens none.
 
 # connections_in_use [flows]: prints these lines, with `flows` without the last kinds. The largest count comes first.
 #   address ADDRESS                                     a fixed address of the machine

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # Evenkeel sets the variables in capitals, and services.sh sets $hosts.
-# Makes network tests on a machine or in a pod's network, with the programs that the machine has. It needs files.sh,
-# services.sh, own-servers.sh and pod-environment.sh.
+# evenkeel include=files.sh,services.sh,own-servers.sh,pod-environment.sh
+# Makes network tests on a machine or in a pod's network, with the programs that the machine has.
 
 # processes_of_pod UID: a pod's UID is in the path of its control group. The systemd driver writes `_` for each `-`.
 processes_of_pod() { grep -ls "pod$(echo "$1" | tr - .)" /proc/[0-9]*/cgroup | cut -d / -f 3; }

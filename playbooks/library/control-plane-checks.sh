@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh sets $work.
-# The preflight of a kubeadm upgrade: static pods, certificates and rollback. It needs kubeadm-checks.sh.
+# evenkeel include=kubeadm-checks.sh
+# The preflight of a kubeadm upgrade: static pods, certificates and rollback.
 
 # The kubelet reads every file of the folder whose name does not begin with a dot, also a backup.
 check_manifests() {

@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154,SC2034  # The variables are shared with images.sh and kubeadm-settings.sh.
+# evenkeel include=images.sh,control-plane-checks.sh,kubeadm-settings.sh
 # Starts the new programs of the control plane with the flags, files and mounts that kubeadm will give them. They have
-# no network, so they reach neither etcd nor the cluster. It needs images.sh and kubeadm-settings.sh.
+# no network, so they reach neither etcd nor the cluster.
 
 # Does what check_control_plane does, and asks the new programs about the flags of which that can only warn.
 try_control_plane() {

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2030,SC2031  # Other libraries set $packages, and subshells keep their own.
-# Replaces an etcd that runs as a systemd service, if the folder of the target version has one. It needs services.sh,
-# etcd.sh and kubeadm-binaries.sh.
+# evenkeel include=etcd.sh,kubeadm-binaries.sh
+# Replaces an etcd that runs as a systemd service, if the folder of the target version has one.
 
 # Prints the units that start etcd itself, also those that have failed. Kubespray has a second one with the same
 # program, for events (kubespray, roles/etcd/templates/etcd-events-host.service.j2).

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Reads from GRUB's menu what the next boot loads. Call find_grub first. Needs reboot.sh.
+# evenkeel include=reboot.sh
+# Reads from GRUB's menu what the next boot loads. Call find_grub first.
 
 # Sets $grub to the prefix of GRUB's programs, and $grub_folder to the folder of its menu. Fails if GRUB has not started
 # this system. With UEFI, RHEL 8 has the menu on the EFI partition, and all others have only a pointer there.

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and kubeadm.sh set $work, $packages, $bundle, $kubeadm and $images.
-# The images of a kubeadm upgrade: on the node, in the archives below images/, or in a registry. It needs kubeadm.sh
-# and services.sh.
+# evenkeel include=kubeadm.sh,services.sh
+# The images of a kubeadm upgrade: on the node, in the archives below images/, or in a registry.
 
 # Sets $socket, and $runtime to containerd, crio or docker. $runtime_process is 0 or empty if it does not run.
 find_runtime() {

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2030,SC2031  # k0s.sh sets the variables. Some changes stay in a subshell.
-# The backup of a k0s controller. It needs files.sh, etcd.sh and k0s.sh.
+# evenkeel include=etcd.sh,k0s.sh
+# The backup of a k0s controller.
 #
 # `k0s backup` refuses an external etcd, and leaves out an SQL database with only a warning (cmd/backup and
 # pkg/backup/manager_unix.go of k0sproject/k0s). So the datastore decides how the backup is made.

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh sets $packages and $work.
-# The upgrade of k0s. It needs files.sh and services.sh. Each script begins with `find_k0s`.
+# evenkeel include=files.sh,services.sh
+# The upgrade of k0s. Each script begins with `find_k0s`.
 #
 # The comments name the files of k0sproject/k0s from which commands, output and paths are taken.
 

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # grub.sh sets $grub and $grub_folder.
-# Checks the kernel that the next boot loads, with its boot entry, initramfs and modules. Needs grub.sh and reboot.sh.
+# evenkeel include=grub.sh
+# Checks the kernel that the next boot loads, with its boot entry, initramfs and modules.
 
 # Prints nothing if the kernel is not known. A container runs that of its host, whatever its /boot has.
 next_kernel() (

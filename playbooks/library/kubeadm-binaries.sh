@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and the kubeadm libraries set $work, $packages, $unsafe and others.
-# kubeadm, kubelet and kubectl as plain files. Include it after the other kubeadm libraries: it replaces their function
-# unpack_program, so that their checks and steps use these files and no packages.
+# evenkeel include=kubelet-checks.sh
+# kubeadm, kubelet and kubectl as plain files. It replaces the function unpack_program of kubeadm.sh, so that the checks
+# and steps use these files and no packages.
 #
 # Each script for a Node begins with find_binaries.
 

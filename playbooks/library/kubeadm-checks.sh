@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and kubeadm.sh set $work, $packages, $kubeadm and others.
-# The preflight of a kubeadm upgrade: the packages, and kubeadm itself. It needs kubeadm.sh.
+# evenkeel include=kubeadm.sh
+# The preflight of a kubeadm upgrade: the packages, and kubeadm itself.
 #
 # Each defect is reported once. So a check that needs a missing package or a broken kubeconfig ends without a report.
 

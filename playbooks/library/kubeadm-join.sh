@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2153,SC2154  # ENDPOINT is an input. files.sh sets $work, and etcd.sh $etcd_status.
-# Resets a node and joins it to its kubeadm cluster again. It needs kubeadm.sh, kubeadm-checks.sh and etcd.sh.
+# evenkeel include=etcd.sh,services.sh,kubeadm-checks.sh
+# Resets a node and joins it to its kubeadm cluster again.
 #
 # `kubeadm reset` deletes the node's join settings. They are saved in /var/lib/evenkeel/joined-with until the node has
 # joined again, even across runs.

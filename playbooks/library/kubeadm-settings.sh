@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and kubeadm.sh set $work and $kubectl.
-# Finds the settings that a kubeadm upgrade would discard. It needs kubeadm.sh and kubelet-checks.sh.
+# evenkeel include=kubelet-checks.sh
+# Finds the settings that a kubeadm upgrade would discard.
 #
 # kubeadm regenerates the static pods, the kubelet's config.yaml and its two add-ons from its ConfigMaps and patches.
 # These functions generate the same files in a dry run, and Evenkeel compares them with the files in use.

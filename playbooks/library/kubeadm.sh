@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh sets $work, $packages and $unsafe.
-# The steps of a kubeadm upgrade, and what its checks share with them. It needs files.sh and packages.sh.
+# evenkeel include=files.sh,packages.sh
+# The steps of a kubeadm upgrade, and what its checks share with them.
 
 # kubectl_as admin|kubelet ARGUMENT...: runs kubectl in kube-system with admin.conf or kubelet.conf.
 kubectl_as() (

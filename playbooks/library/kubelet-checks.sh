@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # files.sh and kubeadm.sh set $work, $kubeadm and $unknown_flags.
-# The preflight of a kubeadm upgrade: the programs that are in use, and the next start of the kubelet. It needs
-# services.sh, kubeadm.sh and kubeadm-checks.sh.
+# evenkeel include=kubeadm-checks.sh,services.sh
+# The preflight of a kubeadm upgrade: the programs that are in use, and the next start of the kubelet.
 
 # Prints the command that systemd would start after `daemon-reload`, one word a line. It reads the files on the disk,
 # which may be newer than what systemd has loaded.

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # kubelet-checks.sh sets $kubelet, $settings and $is_kubelet_valid.
-# Starts the new kubelet in a sandbox, up to the point at which it would start pods. It needs kubelet-checks.sh.
+# evenkeel include=kubelet-checks.sh
+# Starts the new kubelet in a sandbox, up to the point at which it would start pods.
 
 # Call it after check_kubelet_start. A kubelet compares its settings with the machine only when a runtime has answered.
 try_new_kubelet() {

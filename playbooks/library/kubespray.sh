@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2034  # ansible.sh sets and reads the variables that begin with ansible_.
-# Runs Kubespray from the input KUBESPRAY, in scripts with `on: operator`. It needs ansible.sh.
+# evenkeel include=ansible.sh
+# Runs Kubespray from the input KUBESPRAY, in scripts with `on: operator`.
 #
 # The paths, tags and variables are those of kubernetes-sigs/kubespray 2.24 to 2.31: see its files
 # playbooks/upgrade_cluster.yml and docs/operations/upgrades.md.

@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # trial-boot.sh sets $trial.
+# evenkeel include=kernel-checks.sh,boot-checks.sh
 # Lists what a machine has, so that Evenkeel can compare it before and after each playbook.
 #
 # Each line has KIND/NAME, a value, and `optional` for a thing that comes and goes by itself. Tabs separate them.

@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154  # Evenkeel sets the variables in capitals, and other files the rest.
-# Tries the kubeconfig files that a machine has in use, and the servers of its control plane. It needs files.sh, etcd.sh,
-# kubeadm.sh and static-pods.sh.
+# evenkeel include=static-pods.sh
+# Tries the kubeconfig files that a machine has in use, and the servers of its control plane.
 #
 # An open connection survives a wrong certificate, and a load balancer hides one bad API server. So each test opens a new
 # connection, and asks the server on this machine. No test changes anything.

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2030,SC2031  # Variables that a subshell sets are meant to stay in it.
-# Installs packages with apt, dnf or zypper, and checks beforehand that this will work. Needs files.sh, apt.sh, rpm.sh.
+# evenkeel include=files.sh,apt.sh,rpm.sh
+# Installs packages with apt, dnf or zypper, and checks beforehand that this will work.
 #
 # apt.sh and rpm.sh have the same functions for each format (deb, rpm), and these for each manager (apt, dnf, zypper):
 #

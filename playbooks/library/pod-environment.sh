@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Reads from /proc what a new pod has got from the kubelet and the container runtime. It needs connections.sh.
+# evenkeel include=connections.sh
+# Reads from /proc what a new pod has got from the kubelet and the container runtime.
 #
 # A pod with a low limit starts and answers, and fails only under load. Sites also lower limits on purpose, so each test
 # asks only for what ordinary applications need. PodEnvironment in Evenkeel's source explains the names.

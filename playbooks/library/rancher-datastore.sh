@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2034  # rancher.sh sets the variables, and etcd.sh reads $etcd_api_flags.
-# The snapshot of the data of a k3s or RKE2 cluster. It needs files.sh, etcd.sh and rancher.sh.
+# evenkeel include=rancher.sh
+# The snapshot of the data of a k3s or RKE2 cluster.
 
 # Sets $datastore to etcd, sqlite or sql. The address of an SQL database has a password, so it is never printed.
 find_datastore() {

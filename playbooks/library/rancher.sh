@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2153,SC2154  # SUMS is an input, and files.sh sets $packages and $work.
-# What the upgrades of k3s and RKE2 have in common. It needs files.sh, services.sh and etcd.sh.
+# evenkeel include=files.sh,services.sh,etcd.sh
+# What the upgrades of k3s and RKE2 have in common.
 #
 # Each script begins with `find_installation k3s` or `find_installation rke2`.
 #

@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # packages.sh sets $scratch.
+# evenkeel include=packages.sh
 # Makes a package file of an installed package. The programs for that, dpkg-repack and rpmbuild, are on few servers.
 #
 #    FORMAT_repack NAME VERSION ARCHITECTURE FILE

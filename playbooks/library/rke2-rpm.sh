@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2154,SC2034  # rancher.sh sets the variables, and reads $wanted.
-# The upgrade of RKE2 on nodes that have it from RPM packages. It needs files.sh, packages.sh, rpm.sh and rancher.sh.
+# evenkeel include=packages.sh,rancher.sh
+# The upgrade of RKE2 on nodes that have it from RPM packages.
 #
 # The names of the packages are from rpm/*/*/*.spec of rancher/rke2-packaging. A package's version has ~ in place of the
 # + of the release (do_install_rpm in install.sh of rancher/rke2).

@@ -1,4 +1,5 @@
 # shellcheck shell=sh
+# evenkeel include=files.sh,packages.sh
 # Support for .rpm files, dnf 4, dnf 5 and zypper. packages.sh documents and calls these functions.
 
 rpm_architectures() { rpm --eval '%{_arch}' && echo noarch && rpm --eval '%{_target_cpu}'; }

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2153  # Names in capitals are inputs of the playbook.
-# Upgrades of containerd and Docker. Needs packages.sh and services.sh.
+# evenkeel include=packages.sh,services.sh
+# Upgrades of containerd and Docker.
 
 # check_unit UNIT: for preflight. Reports and fails if the machine does not have the service.
 check_unit() {
@@ -138,11 +139,11 @@ check_pause_image() (
   missing)
     report_problem containerd/pause-image \
       "the new containerd starts pods with $2, which is not on the node, and which ctr does not find in a registry" \
-      "pull or import that image, or set sandbox_image to $1"
+      "pull or import that image, or set \`sandbox_image\` to $1"
     ;;
   unsure)
     report_warning containerd/not-compared "only a pull can tell whether the new containerd gets its image $2" \
-      "pull or import that image, or set sandbox_image to $1"
+      "pull or import that image, or set \`sandbox_image\` to $1"
     ;;
   esac
 )

@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Asks and restarts the running servers of a kubeadm control plane. It needs files.sh, etcd.sh and kubeadm.sh.
+# evenkeel include=etcd.sh,kubeadm.sh
+# Asks and restarts the running servers of a kubeadm control plane.
 #
 # A server is restarted by ending its process, and the kubelet starts it again. Deleting its pod would restart nothing,
 # and a manifest that was moved away stays away if the script is killed.

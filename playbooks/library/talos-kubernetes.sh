@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Upgrades Kubernetes on one Talos node. It needs talos.sh.
+# evenkeel include=talos.sh
+# Upgrades Kubernetes on one Talos node.
 #
 # `talosctl upgrade-k8s` changes all nodes and drains none. These functions make the same changes to the machine
 # configuration for one node (pkg/cluster/kubernetes/talos_managed.go and kubelet.go of siderolabs/talos).

@@ -1,5 +1,6 @@
 # shellcheck shell=sh disable=SC2153  # IMAGE is an input of the playbook.
-# Upgrades Talos itself on one node. It needs talos.sh.
+# evenkeel include=talos.sh
+# Upgrades Talos itself on one node.
 
 # Prints the ID of the node's schematic, or nothing. The Image Factory records it as the version of an extension
 # (ImageFactorySchematicExtensionName in pkg/machinery/constants of siderolabs/talos).

@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2153  # Names in capitals are inputs of the playbook.
+# evenkeel include=etcd.sh
 # What the playbooks for Talos have in common. All functions run on the operator's computer, and call talosctl.
 #
 # The comments name the files of siderolabs/talos from which output and resources are taken.

@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # grub.sh and machine-state.sh set $grub, $grub_folder and $record.
+# evenkeel include=boot-checks.sh,trial-countdown.sh
 # Boots a new kernel once, while GRUB's default is its own entry of the running one. Evenkeel calls this around each reboot.
 
 # The trial's files are on the root file system, because the new kernel might mount no other.

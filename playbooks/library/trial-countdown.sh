@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # trial-boot.sh sets $trial, $trial_unit and $trial_link.
+# evenkeel include=trial-boot.sh
 # Writes the service that restarts a machine on trial if Evenkeel does not log in.
 
 write_countdown() {

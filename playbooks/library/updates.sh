@@ -1,5 +1,6 @@
 # shellcheck shell=sh
-# Updates of the operating system, from the machine's package sources or from a folder. Needs packages.sh and reboot.sh.
+# evenkeel include=packages.sh,reboot.sh,runtimes.sh
+# Updates of the operating system, from the machine's package sources or from a folder.
 #
 # A script first chooses where the updates come from, with one of the functions `updates_from_…`.
 #

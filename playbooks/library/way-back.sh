@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154  # packages.sh sets $manager, $format and $scratch.
+# evenkeel include=updates.sh,repack.sh
 # Keeps the package files of an update and of the versions that it replaces, and installs the old ones again after a
-# failure. Needs updates.sh and repack.sh.
+# failure.
 
 # Evenkeel removes this folder when the run has ended. It has these entries:
 #   run          the ID of the run that the other entries belong to

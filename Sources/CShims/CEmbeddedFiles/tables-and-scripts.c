@@ -1,10 +1,13 @@
-// The tables about Kubernetes releases, and the scripts of the demo.
+// The tables about findings and Kubernetes releases, and the scripts of the demo.
 #include "embedded-files.h"
 
 #pragma clang diagnostic ignored "-Wc23-extensions"
 
 const EmbeddedText embedded_add_ons_json = (const unsigned char[]){
 #embed "../../Core/KubernetesReleases/add-ons.json" suffix(, 0)
+};
+const EmbeddedText embedded_findings_json = (const unsigned char[]){
+#embed "../../Core/PlanModel/findings.json" suffix(, 0)
 };
 const EmbeddedText embedded_kubernetes_json = (const unsigned char[]){
 #embed "../../Core/KubernetesReleases/kubernetes.json" suffix(, 0)

@@ -1,5 +1,6 @@
 import CEmbeddedFiles
 package import ClusterModel
+import EmbeddedTables
 
 /// The table of all add-ons that Evenkeel knows, with the image names by which they are recognized.
 package struct AddOnTable: Sendable {
@@ -25,7 +26,7 @@ package struct AddOnTable: Sendable {
     private let patterns: [Substring: [ImagePattern]]
 
     package static let standard = AddOnTable(
-        KubernetesBreakingChangeTable.read([AddOn].self, from: embedded_add_ons_json)
+        EmbeddedTable.read([AddOn].self, from: embedded_add_ons_json)
     )
 
     init(_ addOns: [AddOn]) {

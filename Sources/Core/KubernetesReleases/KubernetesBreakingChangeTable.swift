@@ -1,6 +1,6 @@
 import CEmbeddedFiles
 package import ClusterModel
-import Foundation
+import EmbeddedTables
 
 /// The changes of all Kubernetes releases, indexed by the argument or object that they affect.
 package struct KubernetesBreakingChangeTable: Sendable {
@@ -29,17 +29,8 @@ package struct KubernetesBreakingChangeTable: Sendable {
     package let lastKnownMinor = 37
 
     package static let kubernetes = KubernetesBreakingChangeTable(
-        read([KubernetesBreakingChange].self, from: embedded_kubernetes_json)
+        EmbeddedTable.read([KubernetesBreakingChange].self, from: embedded_kubernetes_json)
     )
-
-    /// Decodes a built-in table. A failure is a bug: the tests read every entry.
-    static func read<Rows: Decodable>(_ type: Rows.Type, from json: UnsafePointer<UInt8>) -> Rows {
-        do {
-            return try JSONDecoder().decode(type, from: Data(String(cString: json).utf8))
-        } catch {
-            fatalError("a table of the program cannot be read: \(error)")
-        }
-    }
 
     init(_ facts: [KubernetesBreakingChange]) {
         self.facts = facts

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// An action that the run's state machine requests, such as a cordon or an eviction. The code that executes the run
 /// performs the action. Every such action is idempotent.

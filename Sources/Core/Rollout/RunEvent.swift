@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 package import Planning
 
 /// Something that happened in a run. The journal stores these events, and replaying them restores the state of the run.

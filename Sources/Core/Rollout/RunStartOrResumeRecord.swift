@@ -1,5 +1,5 @@
 import ClusterModel
-package import Planning
+package import PlanModel
 
 /// Records one start or resume of a run: which user and which process executed the run, and with which inputs.
 package struct RunStartOrResumeRecord: Hashable, Sendable, Codable {

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// The plan and the settings that the state machine needs for one run.
 package struct RunStateMachineConfiguration: Hashable, Sendable {

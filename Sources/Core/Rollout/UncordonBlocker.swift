@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// The reason why a node is not fit for service after its steps, or after their undo.
 enum UncordonBlocker {

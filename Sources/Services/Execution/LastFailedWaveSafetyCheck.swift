@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// A cached failure of a wave's validation against the live cluster. While the cluster is unchanged, the validation
 /// would fail again, so it is skipped.

@@ -1,7 +1,9 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
+import Planning
 package import Rollout
 package import Support
+import Verifier
 
 /// Checks against the live cluster that a wave is safe to start.
 ///

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 package import Rollout
 
 /// Describes, in one line, the state of a node in a run and the node's next action.

@@ -1,5 +1,6 @@
 package import BackendAPI
 package import ClusterModel
+package import NodeAPI
 import Rollout
 import Support
 

@@ -1,7 +1,7 @@
 import BackendAPI
 package import ClusterModel
 import Foundation
-package import Planning
+package import PlanModel
 package import Rollout
 import Support
 import Synchronization

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 package import Rollout
 
 /// The status of the current work between two waves. The work is a run-once playbook step, or the maintenance of a

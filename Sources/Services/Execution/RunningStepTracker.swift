@@ -1,4 +1,5 @@
 package import ClusterModel
+import NodeAPI
 import Synchronization
 
 /// Tracks the playbook steps that are executing on nodes, and how long earlier steps have taken. Can be used from any

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 package import Rollout
 
 /// Decides whether a wave is safe to start on the live cluster.

@@ -1,6 +1,6 @@
 package import ClusterModel
 package import Config
-package import Execution
+package import NodeAPI
 package import NodeAccess
 
 /// The user's probes and the load balancer, as a run and the agent ask them. They have their own SSH connections.

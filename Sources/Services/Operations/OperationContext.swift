@@ -1,4 +1,4 @@
-package import Planning
+package import PlanModel
 package import Support
 
 /// The clock and the user of an operation. The caller decides whether that user is a terminal, a log or a test.

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// Predicts what a drain would do with each pod of a node, and why.
 package struct DrainForecast: Encodable, Sendable {

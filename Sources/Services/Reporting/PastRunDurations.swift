@@ -1,3 +1,4 @@
+import PlanModel
 package import Planning
 import Rollout
 

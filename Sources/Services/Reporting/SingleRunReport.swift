@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 package import Planning
 package import Rollout
 

@@ -1,7 +1,8 @@
 import ClusterModel
-import Planning
+import PlanModel
 import TestSupport
 import Testing
+import Verifier
 
 struct CanaryTests {
     private static let now = Instant(milliseconds: 1_798_000_000_000)

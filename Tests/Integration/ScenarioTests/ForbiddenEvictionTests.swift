@@ -1,7 +1,9 @@
 import ClusterModel
+import PlanModel
 import Planning
 import Simulation
 import Testing
+import Verifier
 
 struct ForbiddenEvictionTests {
     @Test(arguments: PlanCases.of(DoNotDisruptCases.cases, PodRecreationCases.cases, SlowShutdownCases.cases))

@@ -1,7 +1,8 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
+import Verifier
 
 /// Another pod's failure to pull an image is evidence that the successor of a pod would fail too.
 struct ImagePullTests {

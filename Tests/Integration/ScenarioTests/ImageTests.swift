@@ -1,7 +1,8 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
+import Verifier
 
 /// The scheduler does not know on which nodes an image can run. It may put a pod without constraints on any node.
 struct ImageTests {

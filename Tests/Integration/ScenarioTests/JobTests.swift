@@ -1,7 +1,8 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
+import Verifier
 
 struct JobTests {
     @Test(arguments: PlanCases.of(JobFailureCases.cases, BatchWorkCases.cases))

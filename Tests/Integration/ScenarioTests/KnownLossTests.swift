@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
 

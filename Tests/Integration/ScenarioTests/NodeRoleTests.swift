@@ -1,7 +1,8 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
+import Verifier
 
 /// Tests which nodes run the control plane or an ingress, and when these nodes may be drained.
 struct NodeRoleTests {

@@ -1,7 +1,8 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
+import Verifier
 
 struct OperatorTests {
     @Test(arguments: PlanCases.of(LonghornCases.cases, RookCases.cases, KubeVirtCases.cases))

@@ -1,6 +1,6 @@
 import Availability
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
 

@@ -1,8 +1,9 @@
 import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import Simulation
 import Testing
+import Verifier
 
 /// A plan accepts a cordon by the plan's author, but no other cordon or hold on that node.
 struct OwnCordonTests {

@@ -1,6 +1,7 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Testing
+import Verifier
 
 // MARK: - The plan request
 

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Testing
 
 /// A planner test case: one sentence of behavior, and the scenarios that show it.

@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import Testing
 
 @testable import Kubernetes

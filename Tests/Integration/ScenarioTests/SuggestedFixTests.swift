@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import PlanModel
 import Planning
 import Testing
 

@@ -1,8 +1,10 @@
 import ClusterModel
 import Foundation
+import PlanModel
 import Planning
 import Simulation
 import Testing
+import Verifier
 
 @testable import Kubernetes
 

@@ -1,6 +1,6 @@
 import ClusterModel
 import KubernetesReleases
-import Planning
+import PlanModel
 import Simulation
 import Testing
 

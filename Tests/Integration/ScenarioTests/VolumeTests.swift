@@ -1,7 +1,8 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Simulation
 import Testing
+import Verifier
 
 struct VolumeTests {
     @Test(arguments: PlanCases.of(VolumeAttachmentCases.cases, SharedDiskCases.cases, VolumeProvisioningCases.cases))

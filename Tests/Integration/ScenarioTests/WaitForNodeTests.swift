@@ -1,4 +1,4 @@
-import Planning
+import PlanModel
 import Simulation
 import Testing
 

@@ -138,4 +138,35 @@ import Testing
     func `the OS family is derived from the OS image that the kubelet reports`(name: String, family: OSFamily?) {
         #expect(OSFamily(prettyName: name) == family)
     }
+
+    @Test func `a file of functions brings those that it needs, each once and before itself`() throws {
+        let files = [
+            "lib/a.sh": "# evenkeel include=b.sh, grub.sh\r\na() { :; }",
+            "lib/b.sh": "# evenkeel include=a.sh\nb() { :; }",
+        ]
+        let own = "name: p\ninclude: [lib/a.sh, library/reboot.sh]\nsteps: [{name: s, run: a}]"
+        let (playbook, stored) = try resolve(own, files)
+        #expect(playbook.functions.map(\.file) == ["lib/b.sh", "lib/reboot.sh", "lib/grub.sh", "lib/a.sh"])
+        #expect(try resolve(stored).playbook.functions == playbook.functions)
+        #expect(errorMessage(own, ["lib/a.sh": "# evenkeel include=c.sh"]).contains("c.sh"))
+    }
+
+    @Test(arguments: BuiltInPlaybooks.paths.filter { $0.hasSuffix(".sh") })
+    func `a built-in file declares each file whose functions it calls`(path: String) throws {
+        func functions(in texts: [String]) -> Set<Substring> {
+            Set(
+                texts.flatMap { $0.split(separator: "\n") }.filter { $0.first?.isLetter == true && $0.contains("() ") }
+                    .map { $0.prefix { $0 != "(" } }
+            )
+        }
+        let own = "name: p\ninclude: [library/preflight.sh, \(path)]\nsteps: [{name: s, run: x}]"
+        let loaded = functions(in: try resolve(own).playbook.functions.map(\.text))
+        let all = functions(in: BuiltInPlaybooks.paths.filter { $0.hasSuffix(".sh") }.compactMap(BuiltInPlaybooks.text))
+        let code = try #require(BuiltInPlaybooks.text(of: path)).split(separator: "\n").filter {
+            !$0.drop { $0 == " " }.hasPrefix("#")
+        }
+        // A word that touches one of these signs is a variable, a path or a part of a pattern.
+        let words = code.flatMap { $0.split { !$0.isLetter && !$0.isNumber && !"_$={/|`".contains($0) } }
+        #expect(all.subtracting(loaded).intersection(words) == [])
+    }
 }

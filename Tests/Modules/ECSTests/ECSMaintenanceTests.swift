@@ -1,6 +1,6 @@
 import BackendAPI
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 import Synchronization
 import TestBackendContract

@@ -3,6 +3,8 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import NodeAPI
+import PlanModel
 import Planning
 import Rollout
 import Simulation

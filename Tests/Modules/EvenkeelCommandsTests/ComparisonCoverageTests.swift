@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
-import Planning
+import PlanModel
 import Reporting
 import Simulation
 import TestSupport

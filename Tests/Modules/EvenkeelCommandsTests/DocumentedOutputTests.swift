@@ -63,13 +63,13 @@ struct DocumentedOutputTests {
         return EvenkeelProcess(folder: scratch.folder, variables: variables)
     }
 
-    /// Prevents sample output that is written by hand. `architecture.md` is excluded because it has a diagram.
+    /// Prevents sample output that is written by hand.
     @Test func `all other code blocks in the documentation are commands or files`() throws {
         let programs = [
             "aws", "chmod", "evenkeel", "export", "git", "kubectl", "ls", "make", "sha256sum", "ssh", "sudo",
             "systemctl",
         ]
-        for page in try MarkdownPage.all() where page.path != "docs/architecture.md" {
+        for page in try MarkdownPage.all() {
             var last = MarkdownPage.LineKind.blank
             for line in page.lines where line.kind != .blank {
                 defer { last = line.kind }

@@ -1,5 +1,5 @@
 import Foundation
-import Planning
+import PlanModel
 import TestSupport
 import Testing
 
@@ -37,8 +37,8 @@ struct FindingHelpTests {
         let found = try codes(
             /(?: add|HealthProblem)\(\s*"([a-z-]+)",/,
             in: "Sources/Services/Operations/Diagnosis",
-            "Sources/Backends/BackendAPI",
-            "Sources/Backends/Docker"
+            "Sources/Interfaces/BackendAPI",
+            "Sources/Adapters/Docker"
         )
         #expect(found.count > 25)
         #expect(unexplained(found) == [])

@@ -1,7 +1,6 @@
 import ArgumentParser
 import ClusterModel
 import Config
-import Execution
 import NodeAccess
 import Rollout
 import Support

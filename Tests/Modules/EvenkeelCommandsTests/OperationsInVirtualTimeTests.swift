@@ -1,8 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import Config
-import Execution
-import Planning
+import PlanModel
 import Rollout
 import Storage
 import Support

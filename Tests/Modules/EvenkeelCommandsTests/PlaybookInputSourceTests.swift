@@ -3,6 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import PlanModel
 import Planning
 import Rollout
 import Support

@@ -1,6 +1,6 @@
 import ClusterModel
 import Config
-import Planning
+import PlanModel
 import Testing
 
 @testable import EvenkeelCommands

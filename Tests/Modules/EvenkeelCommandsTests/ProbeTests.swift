@@ -1,9 +1,9 @@
 import Availability
 import Config
-import Execution
 import Foundation
 import NIOHTTP1
 import NIOPosix
+import NodeAPI
 import NodeAccess
 import SSH
 import Subprocess

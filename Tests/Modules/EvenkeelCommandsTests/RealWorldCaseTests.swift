@@ -1,6 +1,6 @@
 import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import Testing
 
 /// Runs the program on situations from real clusters, and checks the expected results.

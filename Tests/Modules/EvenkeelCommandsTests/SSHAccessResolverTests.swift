@@ -1,7 +1,7 @@
 import ArgumentParser
 import Config
-import Execution
 import Foundation
+import NodeAPI
 import Support
 import Testing
 

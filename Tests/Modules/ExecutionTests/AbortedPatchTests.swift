@@ -1,5 +1,5 @@
 import Execution
-import Planning
+import PlanModel
 import Rollout
 import Testing
 

@@ -1,7 +1,7 @@
 import ClusterModel
 import Execution
 import Foundation
-import Planning
+import PlanModel
 import Rollout
 import Simulation
 import TestSupport

@@ -1,8 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
-import Execution
-import Planning
+import PlanModel
 import Rollout
 import Simulation
 import Synchronization

@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import PlanModel
 import Planning
 import Rollout
 import Simulation

@@ -2,8 +2,6 @@ import ClusterModel
 import Rollout
 import Testing
 
-@testable import Execution
-
 struct LargeRunCopyTests {
     private let now = Instant(milliseconds: 0)
 

@@ -1,5 +1,6 @@
 import ClusterModel
 import Execution
+import PlanModel
 import Planning
 import Rollout
 import TestClocks

@@ -1,7 +1,6 @@
 import ClusterModel
 import Config
-import Execution
-import Planning
+import PlanModel
 import Rollout
 import Simulation
 import Synchronization

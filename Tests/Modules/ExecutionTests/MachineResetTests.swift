@@ -1,4 +1,3 @@
-import Execution
 import Rollout
 import Testing
 

@@ -2,6 +2,8 @@ import BackendAPI
 import ClusterModel
 import Config
 import Execution
+import NodeAPI
+import PlanModel
 import Planning
 import Rollout
 import TestClocks

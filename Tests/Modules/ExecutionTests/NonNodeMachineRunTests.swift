@@ -1,7 +1,7 @@
 import ClusterModel
 import Config
-import Execution
-import Planning
+import NodeAPI
+import PlanModel
 import Rollout
 import Simulation
 import Support

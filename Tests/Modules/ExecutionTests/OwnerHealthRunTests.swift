@@ -1,6 +1,5 @@
 import BackendAPI
 import ClusterModel
-import Execution
 import Rollout
 import Synchronization
 import Testing

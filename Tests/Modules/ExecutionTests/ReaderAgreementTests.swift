@@ -1,5 +1,4 @@
 import ClusterModel
-import Execution
 import Rollout
 import Simulation
 import TestSupport

@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import NodeAPI
 import Testing
 
 @testable import Execution

@@ -1,9 +1,10 @@
 import ClusterModel
 import Config
-import Planning
+import PlanModel
 import Testing
 
 @testable import Execution
+@testable import NodeAPI
 
 struct RunLengthEstimatorTests {
     private static let workers = ["w-1", "w-2"]

@@ -1,5 +1,6 @@
 import ClusterModel
 import Execution
+import NodeAPI
 import Rollout
 import Simulation
 import Synchronization

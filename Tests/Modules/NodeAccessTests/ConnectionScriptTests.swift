@@ -1,6 +1,6 @@
 // Tests the scripts that list and try the connections of a machine. All packets stay on loopback.
 import Config
-import Execution
+import NodeAPI
 import Rollout
 import Testing
 

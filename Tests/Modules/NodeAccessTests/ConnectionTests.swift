@@ -1,7 +1,7 @@
 // Tests SSH logins, login failures, and lost connections.
 import ClusterModel
 import Config
-import Execution
+import NodeAPI
 import Rollout
 import SSH
 import TestClocks

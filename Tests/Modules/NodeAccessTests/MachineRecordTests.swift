@@ -1,6 +1,6 @@
 // Tests that the record of a machine is left out only where it does not apply.
 import Config
-import Execution
+import NodeAPI
 import Rollout
 import Support
 import Testing

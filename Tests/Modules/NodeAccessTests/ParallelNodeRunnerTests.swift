@@ -1,7 +1,7 @@
 // Tests on which threads the work for many nodes runs.
-import Execution
 import NIOCore
 import NIOPosix
+import NodeAPI
 import SSH
 import Support
 import TestClocks

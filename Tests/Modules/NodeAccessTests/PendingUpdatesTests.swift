@@ -1,4 +1,4 @@
-import Execution
+import NodeAPI
 import Testing
 
 @testable import NodeAccess

@@ -2,7 +2,8 @@
 import ClusterModel
 import Config
 import Execution
-import Planning
+import NodeAPI
+import PlanModel
 import Rollout
 import TestSupport
 import Testing

@@ -1,6 +1,6 @@
 // Tests when the built-in playbooks reboot a machine, and what could prevent it from coming back.
 import Config
-import Execution
+import NodeAPI
 import Rollout
 import Testing
 

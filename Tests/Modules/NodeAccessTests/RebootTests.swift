@@ -1,7 +1,7 @@
 // Tests reboots of a machine whose boot ID is a file.
 import ClusterModel
 import Config
-import Execution
+import NodeAPI
 import Rollout
 import SSH
 import TestClocks

@@ -1,8 +1,8 @@
 // An sshd that acts as a machine for playbook steps.
 import Config
-import Execution
 import Foundation
 import NIOPosix
+import NodeAPI
 import Rollout
 import SSH
 import Support

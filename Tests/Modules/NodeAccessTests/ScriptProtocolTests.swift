@@ -1,7 +1,7 @@
 import ClusterModel
 import Config
-import Execution
 import Foundation
+import NodeAPI
 import Rollout
 import SSH
 import Support

@@ -1,7 +1,7 @@
 // Tests check, run, verify and undo on a real sshd. External text must never become part of a shell command.
 import ClusterModel
 import Config
-import Execution
+import NodeAPI
 import Rollout
 import SSH
 import Synchronization

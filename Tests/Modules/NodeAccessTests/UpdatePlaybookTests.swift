@@ -1,6 +1,6 @@
 // Runs the playbooks os-patch and service-reboot end to end, with real apt, dnf and zypper.
 import ClusterModel
-import Execution
+import NodeAPI
 import Rollout
 import Testing
 

@@ -2,7 +2,8 @@ import ClusterModel
 import TestSupport
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// A run verifies a wave on the relevant part of the cluster only. The result must be the same as on the whole cluster.
 struct ClusterSubsetRuleTests {

@@ -2,7 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 /// Tests databases whose primary switches over to a replica when its node is drained.
 struct DatabasePrimaryTests {

@@ -2,6 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
+@testable import PlanModel
 @testable import Planning
 
 /// Compares the index with a linear search over all nodes.

@@ -2,7 +2,9 @@ import ClusterModel
 import Foundation
 import Testing
 
+@testable import PlanModel
 @testable import Planning
+@testable import Verifier
 
 private func machines(_ role: NonNodeControlPlaneMachine.Role, _ count: Int) -> [NonNodeControlPlaneMachine] {
     (0..<count).map { NonNodeControlPlaneMachine(name: "m-\($0 + 1)", address: "192.0.2.\($0 + 1)", role: role) }

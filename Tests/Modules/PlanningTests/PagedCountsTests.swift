@@ -1,5 +1,6 @@
 import Testing
 
+@testable import PlanModel
 @testable import Planning
 
 struct PagedCountsTests {

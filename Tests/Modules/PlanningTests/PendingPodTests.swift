@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 /// Each node has 4 CPUs. `db` runs on `w-1` with 2 of them, and may run nowhere else.
 struct PendingPodTests {

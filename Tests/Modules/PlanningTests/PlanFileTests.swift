@@ -2,7 +2,7 @@ import ClusterModel
 import Foundation
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 @Suite struct PlanFileTests {
     private static let web = shop("web-1")

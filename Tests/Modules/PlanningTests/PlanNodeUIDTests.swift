@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 /// A plan recognizes its cluster by node UIDs, because many clusters have the same node names.
 @Suite struct PlanNodeUIDTests {

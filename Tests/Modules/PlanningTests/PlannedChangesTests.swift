@@ -1,6 +1,6 @@
 import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import TestSupport
 import Testing
 

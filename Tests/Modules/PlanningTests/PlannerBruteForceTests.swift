@@ -2,6 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
+@testable import PlanModel
 @testable import Planning
 
 /// Compares the planner's number of waves with the minimum from a brute-force search, on small clusters.

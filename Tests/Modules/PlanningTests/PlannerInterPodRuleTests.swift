@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 /// Tests the findings about inter-pod rules, volumes and host ports, and about workloads that are down during a drain.
 @Suite struct PlannerInterPodRuleTests {

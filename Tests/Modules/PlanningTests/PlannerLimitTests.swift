@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 @Suite struct PlannerLimitTests {
     private func plan(

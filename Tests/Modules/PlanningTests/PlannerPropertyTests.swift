@@ -2,7 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 /// Checks properties of every plan on random clusters. The argument is the seed.
 @Suite struct PlannerPropertyTests {

@@ -2,7 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 /// Compares plans with a brute-force search, on small clusters with inter-pod rules. The argument is a block of seeds.
 @Suite struct PlannerRuleTests {

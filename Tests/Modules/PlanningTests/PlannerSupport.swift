@@ -1,7 +1,9 @@
 import ClusterModel
 import Testing
 
+@testable import PlanModel
 @testable import Planning
+@testable import Verifier
 
 /// Plans one hop, with defaults for the options that most tests do not need.
 func plan(

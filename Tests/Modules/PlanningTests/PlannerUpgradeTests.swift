@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 /// Tests upgrades to v1.36 in one hop.
 @Suite struct PlannerUpgradeTests {

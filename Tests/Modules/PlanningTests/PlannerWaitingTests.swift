@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Tests pods that fit on no other node and stay Pending until their own node is back.
 @Suite struct PlannerWaitingTests {

@@ -1,6 +1,7 @@
 import ClusterModel
 import Testing
 
+@testable import PlanModel
 @testable import Planning
 
 @Suite struct PlannerWaveTests {

@@ -4,6 +4,7 @@ import Execution
 import TestSupport
 import Testing
 
+@testable import PlanModel
 @testable import Planning
 
 /// Plans random clusters with random values for every key of `policy`. There is no fallback to an earlier draft, so

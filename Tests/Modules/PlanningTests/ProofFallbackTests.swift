@@ -1,7 +1,9 @@
 import ClusterModel
 import Testing
 
+@testable import PlanModel
 @testable import Planning
+@testable import Verifier
 
 /// Tests the fallback after the verifier rejects the best draft. A stricter verifier simulates a bug in the search.
 struct ProofFallbackTests {

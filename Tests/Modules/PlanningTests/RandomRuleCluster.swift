@@ -1,5 +1,6 @@
 import ClusterModel
 
+@testable import PlanModel
 @testable import Planning
 
 /// A random cluster of three or four nodes and a few pods with inter-pod rules, generated from a seed.

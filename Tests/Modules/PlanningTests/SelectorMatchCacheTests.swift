@@ -1,7 +1,7 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 struct SelectorMatchCacheTests {
     @Test func `a cached result is reused only for a pod that PDBs treat the same`() {

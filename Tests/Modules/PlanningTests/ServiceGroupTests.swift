@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Tests service groups: single-pod workloads behind one Service, such as a quorum of three StatefulSets.
 struct ServiceGroupTests {

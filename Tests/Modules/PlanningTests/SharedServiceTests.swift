@@ -1,7 +1,9 @@
 import ClusterModel
 import Testing
 
+@testable import PlanModel
 @testable import Planning
+@testable import Verifier
 
 /// Tests plans for clusters in which workloads serve each other.
 struct SharedServiceTests {

@@ -1,6 +1,7 @@
 import ClusterModel
 import Testing
 
+@testable import PlanModel
 @testable import Planning
 
 /// Tests upgrade paths. Each hop is written as `VERSION:CONTROL-PLANE/WORKERS`.

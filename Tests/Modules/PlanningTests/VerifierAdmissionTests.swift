@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Tests which nodes may start while other nodes are in maintenance. All rules apply except capacity.
 struct VerifierAdmissionTests {

@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Tests affinity cases that the random `VerifierSchedulerTests` rarely or never generate.
 struct VerifierAffinityTests {

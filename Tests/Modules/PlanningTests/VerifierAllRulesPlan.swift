@@ -1,6 +1,6 @@
 import ClusterModel
 
-@testable import Planning
+@testable import PlanModel
 
 /// A valid upgrade plan for three control-plane nodes and six workers that exercises every rule.
 ///

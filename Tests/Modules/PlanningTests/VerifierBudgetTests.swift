@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 struct VerifierBudgetTests {
     /// The allowed disruptions for a workload with five pods on one node. The first `down` pods are not Ready.

@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 struct VerifierLimitTests {
     @Test(arguments: limits) func `zones and pools have limits of their own`(example: PlacementCase) {

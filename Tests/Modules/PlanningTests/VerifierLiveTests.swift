@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Verifies single waves on a live cluster whose control plane is already upgraded.
 struct VerifierLiveTests {

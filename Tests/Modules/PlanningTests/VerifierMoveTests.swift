@@ -1,7 +1,8 @@
 import Testing
+import Verifier
 
 @testable import ClusterModel
-@testable import Planning
+@testable import PlanModel
 
 struct VerifierMoveTests {
     @Test(arguments: needless + others) func `a move is rejected exactly when a rule forbids it`(example: PlacementCase)

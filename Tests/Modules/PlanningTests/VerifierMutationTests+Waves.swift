@@ -1,6 +1,7 @@
 import ClusterModel
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 extension VerifierMutationTests {
     private static let wanted = AllRulesPlan.wanted

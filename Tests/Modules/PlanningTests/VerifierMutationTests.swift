@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Mutation tests: each takes a valid plan and breaks one thing, at every possible position. The verifier must report
 /// the matching violation.

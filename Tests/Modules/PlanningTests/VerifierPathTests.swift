@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Upgrades over several minors: three control-plane nodes and two workers from v1.33.1 to v1.36.2.
 struct VerifierPathTests {

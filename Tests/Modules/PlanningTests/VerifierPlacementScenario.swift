@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// A test cluster and the waves of a plan for it. `w-1` and `w-2` are in zone a, `w-3` and `w-4` in zone b, and `w-5`
 /// in zone c.

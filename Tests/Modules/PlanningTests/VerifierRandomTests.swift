@@ -2,7 +2,7 @@ import ClusterModel
 import TestSupport
 import Testing
 
-@testable import Planning
+@testable import PlanModel
 
 struct VerifierRandomTests {
     @Test(arguments: 0..<UInt64(TestThoroughness.cases(15, of: 60)))

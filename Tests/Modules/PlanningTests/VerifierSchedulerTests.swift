@@ -2,7 +2,8 @@ import ClusterModel
 import TestSupport
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 /// Compares the verifier, which checks end states, with a scheduler that places one pod at a time.
 struct VerifierSchedulerTests {

@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 struct VerifierSpreadTests {
     @Test(arguments: skews + eligibleDomainCases) func `the skew is checked after all moves of the wave`(

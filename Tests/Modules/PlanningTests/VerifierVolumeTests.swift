@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 struct VerifierVolumeTests {
     @Test(arguments: options + sharing) func `a pod moves only to a node where it can use its volume`(

@@ -1,7 +1,8 @@
 import Testing
 
 @testable import ClusterModel
-@testable import Planning
+@testable import PlanModel
+@testable import Verifier
 
 struct VerifierWaiverTests {
     /// A scenario that one waiver makes valid, and its violation without the waiver.

@@ -4,7 +4,9 @@ import Reporting
 import TestSupport
 import Testing
 
-@testable import RemoteAgent
+@testable import Agent
+@testable import Desk
+@testable import Orders
 
 /// Tests the desk with the real files of three sites of release 1.1, whole and damaged.
 struct DamagedReportTests {

@@ -1,8 +1,8 @@
 import BackendAPI
 import Testing
 
+@testable import Agent
 @testable import Operations
-@testable import RemoteAgent
 
 /// Tests the summary of cluster health in a site's report.
 struct DoctorFindingCountsTests {

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import RemoteAgent
+@testable import Orders
 
 struct FolderOrderTransportTests {
     @Test func `the folder of orders may be a symbolic link, but an order may not`() async throws {

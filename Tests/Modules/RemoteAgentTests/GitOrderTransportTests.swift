@@ -4,7 +4,7 @@ import SystemPackage
 import TestSupport
 import Testing
 
-@testable import RemoteAgent
+@testable import Orders
 
 /// Tests the Git transport with an untrusted repository, and after Git was killed.
 struct GitOrderTransportTests {

@@ -1,8 +1,8 @@
 import ClusterModel
+import Desk
+import Orders
 import TestSupport
 import Testing
-
-@testable import RemoteAgent
 
 struct HundredSitesTests {
     enum Night: CaseIterable {

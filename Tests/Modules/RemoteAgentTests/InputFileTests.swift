@@ -3,7 +3,7 @@ import Subprocess
 import SystemPackage
 import Testing
 
-@testable import RemoteAgent
+@testable import Orders
 
 struct InputFileTests {
     @Test func `a program gets its input, and may end before it has read all`() async throws {

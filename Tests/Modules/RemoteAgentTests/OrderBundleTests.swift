@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import RemoteAgent
+@testable import Orders
 
 /// Tests order bundles. A bundle comes on removable media, so its content is not trusted.
 struct OrderBundleTests {

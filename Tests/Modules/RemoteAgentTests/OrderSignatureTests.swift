@@ -3,7 +3,7 @@ import Foundation
 import Subprocess
 import Testing
 
-@testable import RemoteAgent
+@testable import Orders
 
 /// Compares Evenkeel's own signature check with the result of `ssh-keygen`.
 struct OrderSignatureTests {

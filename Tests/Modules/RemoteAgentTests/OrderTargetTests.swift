@@ -1,7 +1,8 @@
 import ClusterModel
 import Testing
 
-@testable import RemoteAgent
+@testable import Agent
+@testable import Orders
 
 /// Tests which runs a stop or a resume may touch.
 struct OrderTargetTests {

@@ -2,7 +2,8 @@ import ClusterModel
 import Foundation
 import Testing
 
-@testable import RemoteAgent
+@testable import Agent
+@testable import Orders
 
 struct OrderTests {
     private static let now = Instant(milliseconds: 1_797_700_000_000)

@@ -1,9 +1,9 @@
 import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import Testing
 
-@testable import RemoteAgent
+@testable import Orders
 
 /// Tests an order for three sites with one cluster ID.
 struct SealedOrderTests {

@@ -1,9 +1,11 @@
 import ClusterModel
 import Config
 import Foundation
-import Planning
+import PlanModel
+import Rollout
 
-@testable import RemoteAgent
+@testable import Agent
+@testable import Orders
 
 /// The real rules of an agent. Its plans and runs are simulated, and a run ends at the next poll.
 struct SimulatedAgent {

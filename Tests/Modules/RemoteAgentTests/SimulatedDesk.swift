@@ -1,8 +1,9 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Testing
 
-@testable import RemoteAgent
+@testable import Desk
+@testable import Orders
 
 /// The real rules of the desk, without its folders.
 struct SimulatedDesk {

@@ -5,7 +5,8 @@ import Rollout
 import TestSupport
 import Testing
 
-@testable import RemoteAgent
+@testable import Desk
+@testable import Orders
 
 /// A desk and its sites in virtual time. It knows the truth about each site, and lists each break of the rules.
 struct SimulatedSites {

@@ -6,7 +6,8 @@ import Rollout
 import TestSupport
 import Testing
 
-@testable import RemoteAgent
+@testable import Desk
+@testable import Orders
 
 /// Tests what a vendor sees of a site with scheduled maintenance.
 struct SiteMaintenanceTests {

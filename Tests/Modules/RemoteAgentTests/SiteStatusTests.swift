@@ -5,7 +5,8 @@ import Rollout
 import TestSupport
 import Testing
 
-@testable import RemoteAgent
+@testable import Desk
+@testable import Orders
 
 /// Tests the vendor's overview of all sites.
 struct SiteStatusTests {
@@ -138,7 +139,9 @@ struct SiteStatusTests {
             objectives: [.init(target: 0.99, availability: nil, isMet: nil)]
         )
         #expect(RemoteSiteStatus([report], now: Self.now)?.stateWord == "needs you")
-        report.facts = SiteFacts(month: "2026-12", objectives: [.init(target: 0.99)], isMeasuring: true)
+        report.facts = SiteFacts(month: "2026-12")
+        report.facts?.objectives = [.init(target: 0.99)]
+        report.facts?.isMeasuring = true
         #expect(RemoteSiteStatus([report], now: Self.now)?.stateWord == "needs you")
         report.facts?.objectives[0].hasData = true
         #expect(RemoteSiteStatus([report], now: Self.now)?.stateWord == "waits")

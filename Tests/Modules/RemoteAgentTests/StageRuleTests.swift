@@ -5,7 +5,9 @@ import Rollout
 import TestSupport
 import Testing
 
-@testable import RemoteAgent
+@testable import Agent
+@testable import Desk
+@testable import Orders
 
 struct StageRuleTests {
     @Test(arguments: 1...UInt64(10))

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import RemoteAgent
+@testable import Orders
 
 struct StandingOrderIncludeTests {
     @Test func `a standing order cannot include a file of the agent's computer`() async throws {

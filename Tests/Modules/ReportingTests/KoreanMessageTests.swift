@@ -26,6 +26,8 @@ struct KoreanMessageTests {
         "… has changed since this run brought it to other nodes: …",
         "nodes get the new one unless their upload is done, as on …: copy it there yourself, then resume, "
             + "or end this run with `…` and plan again",
+        "firewall rule", "kernel setting", " (removed)", "… more of this kind", "service …", "… (was …)",
+        "… (was …, is …)",
         "allocatable … (was …, is …)", "the condition …=False", "room for …, because of the … …",
         "… was uncordoned before its maintenance had ended: it is drained again first",
         "…: … came to it since it was drained: it is drained again first",
@@ -38,7 +40,7 @@ struct KoreanMessageTests {
 
     private static func sources() throws -> [(path: String, text: String)] {
         try FileManager.default.subpathsOfDirectory(atPath: Project.file("Sources").path)
-            .filter { $0.hasSuffix(".swift") && !$0.contains("/Korean") }
+            .filter { $0.hasSuffix(".swift") || $0.hasSuffix("/findings.json") }
             .map { ($0, try Project.text(of: "Sources/\($0)")) }
     }
 

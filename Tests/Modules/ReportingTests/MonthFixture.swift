@@ -1,7 +1,7 @@
 import Availability
 import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 

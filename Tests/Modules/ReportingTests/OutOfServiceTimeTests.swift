@@ -1,6 +1,6 @@
 import Availability
 import ClusterModel
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 import Testing

@@ -1,5 +1,6 @@
 import Availability
 import ClusterModel
+import PlanModel
 import Planning
 import Testing
 

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// Drives a `RunStateMachine` with a small cluster that the test can change freely.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 import Planning
 import Rollout
 import Testing

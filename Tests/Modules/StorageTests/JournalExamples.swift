@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// One example of each kind of record, with text that is hard to encode.

@@ -1,5 +1,6 @@
 import ClusterModel
 import FoundationEssentials
+import PlanModel
 import Planning
 import TestSupport
 import Testing

@@ -1,10 +1,10 @@
+import Agent
 import ArgumentParser
 import BackendAPI
 import ClusterModel
 import Config
 import Foundation
 import Operations
-import RemoteAgent
 import Storage
 import Support
 
@@ -120,7 +120,9 @@ struct AgentCommand: AsyncParsableCommand {
             orders,
             from: from,
             cluster: cluster,
-            program: try service.subprocessRunner(on: name, at: clusterOptions, arguments: arguments),
+            program: try service.subprocessRunner(on: name, at: clusterOptions),
+            updates: selfUpdate,
+            arguments: arguments,
             maintenance: MaintainCommandDataStore(
                 clusterOptions,
                 settings,

@@ -1,7 +1,8 @@
+import Agent
 import ClusterModel
 import Config
 import Operations
-import RemoteAgent
+import Scheduler
 import Storage
 import Support
 

@@ -1,8 +1,8 @@
 import BackendAPI
 import ClusterModel
-import Execution
 import Kubernetes
 import NIOPosix
+import NodeAPI
 import NodeAccess
 import SSH
 import Support

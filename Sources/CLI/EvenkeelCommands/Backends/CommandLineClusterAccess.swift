@@ -3,8 +3,8 @@ import Availability
 import BackendAPI
 import ClusterModel
 import Config
-import Execution
 import Kubernetes
+import NodeAPI
 import NodeAccess
 import Operations
 

@@ -1,7 +1,7 @@
 import BackendAPI
 import Config
 import Docker
-import Execution
+import NodeAPI
 import NodeAccess
 import SSH
 import Support

@@ -1,7 +1,7 @@
 import BackendAPI
 import Docker
-import Execution
 import NIOPosix
+import NodeAPI
 import NodeAccess
 import SSH
 import Support

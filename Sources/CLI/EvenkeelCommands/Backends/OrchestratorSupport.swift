@@ -1,7 +1,7 @@
 import Availability
 import Config
 import Operations
-import Planning
+import PlanModel
 
 extension NonKubernetesOrchestrator {
     /// The phrase that describes a cluster of this orchestrator in an error message.

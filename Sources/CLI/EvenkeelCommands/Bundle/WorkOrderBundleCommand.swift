@@ -1,7 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import Operations
-import RemoteAgent
+import Orders
 
 struct WorkOrderBundleCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

@@ -3,7 +3,7 @@ import Config
 import Execution
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Rollout
 import Storage
 import Support

@@ -4,7 +4,7 @@ import Config
 import Execution
 import NodeAccess
 import Operations
-import Planning
+import PlanModel
 import Reporting
 import Support
 

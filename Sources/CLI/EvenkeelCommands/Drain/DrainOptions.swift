@@ -1,7 +1,7 @@
 import ArgumentParser
 import ClusterModel
 import Config
-import Planning
+import PlanModel
 
 /// Command-line options for the drain of one node: its timeout and policy.
 struct DrainOptions: ParsableArguments {

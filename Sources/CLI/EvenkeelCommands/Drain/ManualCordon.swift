@@ -1,6 +1,6 @@
 import BackendAPI
 import ClusterModel
-import Execution
+import NodeAPI
 import Operations
 import Support
 

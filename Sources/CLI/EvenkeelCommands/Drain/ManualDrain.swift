@@ -5,6 +5,7 @@ import Execution
 import Monitoring
 import NodeAccess
 import Operations
+import PlanModel
 import Planning
 import Reporting
 import Rollout

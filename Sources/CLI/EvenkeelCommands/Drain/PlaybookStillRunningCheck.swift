@@ -1,8 +1,8 @@
 import BackendAPI
 import ClusterModel
 import Config
-import Execution
 import NIOPosix
+import NodeAPI
 import NodeAccess
 import Support
 

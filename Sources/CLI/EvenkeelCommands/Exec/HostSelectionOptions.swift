@@ -2,8 +2,8 @@ import ArgumentParser
 import BackendAPI
 import ClusterModel
 import Config
-import Execution
 import NIOPosix
+import NodeAPI
 import NodeAccess
 import Operations
 import Support

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Operations
-import Planning
+import PlanModel
 import Rollout
 import Storage
 import Support

@@ -1,6 +1,6 @@
 import ClusterModel
 import Operations
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 

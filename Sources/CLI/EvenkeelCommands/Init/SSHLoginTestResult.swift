@@ -1,6 +1,6 @@
 import ClusterModel
 import Config
-import Execution
+import NodeAPI
 import NodeAccess
 import Operations
 import SSH

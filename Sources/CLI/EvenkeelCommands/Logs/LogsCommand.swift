@@ -2,7 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Execution
 import Operations
-import Planning
+import PlanModel
 import Rollout
 import Storage
 import Support

@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
-import RemoteAgent
+import Scheduler
 import Support
 
 /// Watches the cluster for nodes whose machines are dead. Used by `evenkeel maintain` and `evenkeel agent`.

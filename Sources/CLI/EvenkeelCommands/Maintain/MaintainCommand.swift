@@ -3,7 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Operations
-import RemoteAgent
+import Scheduler
 import Storage
 import Support
 import Synchronization

@@ -2,9 +2,9 @@ import BackendAPI
 import Config
 import Execution
 import Operations
-import Planning
-import RemoteAgent
+import PlanModel
 import Rollout
+import Scheduler
 import Storage
 import Support
 import Synchronization

@@ -1,6 +1,7 @@
 import ClusterModel
+import Desk
 import Operations
-import RemoteAgent
+import Orders
 import Reporting
 
 /// What `evenkeel order deliver` prints.

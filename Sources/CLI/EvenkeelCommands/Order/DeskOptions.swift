@@ -1,7 +1,7 @@
 import ArgumentParser
 import ClusterModel
+import Desk
 import Operations
-import RemoteAgent
 import Storage
 
 /// The option of all commands that read the reports of sites.

@@ -1,7 +1,8 @@
 import ArgumentParser
+import Desk
 import Foundation
 import Operations
-import RemoteAgent
+import Orders
 import Reporting
 import Support
 
@@ -51,7 +52,7 @@ struct OrderChangeRequestOptions: ParsableArguments {
         from reports: String,
         to target: String
     ) async throws -> String {
-        let name = RemoteSiteReportFolder.planFileName(of: file.digest(at: site))
+        let name = SiteFileNames.planFileName(of: file.digest(at: site))
         let plan = "\(try RemoteSiteReportFolder.subfolder(of: site, in: reports))/\(name)"
         guard FileManager.default.fileExists(atPath: plan) else {
             throw UserError(

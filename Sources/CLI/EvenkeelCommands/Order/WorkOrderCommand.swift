@@ -1,11 +1,12 @@
 import ArgumentParser
 import ClusterModel
 import Config
+import Desk
 import Execution
 import Foundation
 import Operations
-import Planning
-import RemoteAgent
+import Orders
+import PlanModel
 import Reporting
 import Support
 

@@ -1,8 +1,9 @@
 import ArgumentParser
 import ClusterModel
 import Config
+import Desk
 import Operations
-import RemoteAgent
+import Orders
 import Rollout
 import Support
 

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Operations
-import Planning
+import PlanModel
 import Reporting
 
 /// The output formats of a plan.

@@ -2,7 +2,7 @@ import ArgumentParser
 import Execution
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Support
 
 struct PlanShowCommand: AsyncParsableCommand {

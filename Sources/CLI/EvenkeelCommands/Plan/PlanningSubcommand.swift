@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Config
 import Operations
+import PlanModel
 import Planning
 import Support
 

@@ -3,7 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Operations
-import Planning
+import PlanModel
 
 /// Command-line options for the policy. Each option overrides a key under `policy` in evenkeel.yaml.
 struct PolicyOptions<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments {

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Config
-import Execution
+import NodeAPI
 import Operations
 
 struct PlaybookShowCommand: AsyncParsableCommand {

@@ -3,7 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Operations
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 import Simulation

@@ -3,7 +3,7 @@ import ClusterModel
 import Config
 import Execution
 import Operations
-import Planning
+import PlanModel
 
 struct RunCommand: StartResumeOrAbortCommand {
     static let configuration = CommandConfiguration(

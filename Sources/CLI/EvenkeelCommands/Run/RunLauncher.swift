@@ -5,7 +5,7 @@ import Execution
 import Monitoring
 import NodeAccess
 import Operations
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 import Storage

@@ -4,7 +4,7 @@ import Config
 import Execution
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 import Storage

@@ -2,7 +2,7 @@ import ClusterModel
 import Execution
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Rollout
 import Storage
 import Support

@@ -1,6 +1,6 @@
 import Config
-import Execution
 import Foundation
+import NodeAPI
 import NodeAccess
 import SSH
 import Support

@@ -1,6 +1,7 @@
+import Agent
 import ArgumentParser
 import Operations
-import RemoteAgent
+import Scheduler
 import Storage
 
 /// Command-line options that `evenkeel maintain` and `evenkeel agent` share.
@@ -27,18 +28,15 @@ struct UnattendedCommandOptions: ParsableArguments {
         StateFolder.folder(of: try StateFolder.journalPath(state: state, cluster: cluster))
     }
 
-    /// Returns the runner that starts other Evenkeel commands. `arguments` are used to restart Evenkeel after a
-    /// self-update.
+    /// Returns the runner that starts other Evenkeel commands.
     func subprocessRunner(
         on cluster: ClusterIdentity,
-        at clusterOptions: ClusterOptions,
-        arguments: [String] = []
+        at clusterOptions: ClusterOptions
     ) throws -> EvenkeelSubprocessRunner {
         EvenkeelSubprocessRunner(
             clusterOptions: clusterOptions.arguments,
             stateFolder: try stateFolder(on: cluster),
-            selfUpdate: selfUpdate(at: clusterOptions),
-            arguments: arguments,
+
             log: { Console.printNote($0) }
         )
     }

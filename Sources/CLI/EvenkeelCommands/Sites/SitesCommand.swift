@@ -2,9 +2,10 @@ import ArgumentParser
 import Availability
 import ClusterModel
 import Config
+import Desk
 import Foundation
 import Operations
-import RemoteAgent
+import Orders
 import Reporting
 import Support
 

@@ -2,8 +2,9 @@ import ArgumentParser
 import Execution
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Support
+import Verifier
 
 struct VerifyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

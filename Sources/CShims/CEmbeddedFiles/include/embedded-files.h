@@ -14,6 +14,7 @@ extern const EmbeddedPlaybookFile *_Nonnull const embedded_playbook_files;
 extern const size_t embedded_playbook_file_count;
 
 extern const EmbeddedText embedded_add_ons_json;
+extern const EmbeddedText embedded_findings_json;
 extern const EmbeddedText embedded_kubernetes_json;
 extern const EmbeddedText embedded_hosts_sh;
 extern const EmbeddedText embedded_machine_sh;

@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 
 /// Sorts the evictions of a wave so that the least important pods go first.
 ///

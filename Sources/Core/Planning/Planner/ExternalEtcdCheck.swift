@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports the control-plane machines that the plan does not maintain. Covers only machines without a Node object, such
 /// as external etcd hosts.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension Finding {
     /// Whether both findings report the same problem, even if the numbers in their messages differ. Two warnings about

@@ -1,5 +1,6 @@
 import ClusterModel
 import KubernetesReleases
+import PlanModel
 
 extension [Finding] {
     /// Tells in each add-on warning when to upgrade the add-on, such as "before 1.33". This is needed if the control

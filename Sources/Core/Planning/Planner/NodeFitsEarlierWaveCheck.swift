@@ -1,4 +1,6 @@
 import ClusterModel
+import PlanModel
+import Verifier
 
 /// Tests whether a node could be drained in an earlier wave of a plan.
 struct NodeFitsEarlierWaveCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Checks whether the requested machines outside the cluster, such as external etcd hosts, can be maintained. Runs
 /// after the waves are planned.

@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 
 extension Plan {
     /// The workers that a run is expected to maintain alone, by the index of their wave. Nothing has tested their kind or

@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 
 /// Explains why a node is not in an earlier wave. To find out, it moves the node into each earlier wave and runs the
 /// plan verifier.

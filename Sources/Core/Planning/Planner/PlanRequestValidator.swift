@@ -1,4 +1,6 @@
 import ClusterModel
+import PlanModel
+import Verifier
 
 /// Finds mistakes in a plan request and its policy, such as unknown node names or empty node pools.
 struct PlanRequestValidator {

@@ -1,3 +1,6 @@
+package import PlanModel
+package import Verifier
+
 /// A function that verifies a plan and returns its violations. Tests pass a stricter function than the real verifier,
 /// to simulate a bug in the planner.
 typealias PlanVerification = @Sendable (PlanVerifier, Plan) -> [PlanViolation]

@@ -1,5 +1,6 @@
 package import ClusterModel
 import KubernetesReleases
+package import PlanModel
 
 /// Creates a complete plan for a request. An upgrade over several minor versions is planned one version at a time, on a
 /// simulated cluster.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Finds target nodes for the pods of a node that is added to a wave. The wave's other pod moves stay unchanged. If a
 /// pod fits nowhere, explains what is missing.

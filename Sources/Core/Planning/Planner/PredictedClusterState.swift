@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 
 /// The cluster as it would be after some waves, if every pod moved to its planned node.
 package struct PredictedClusterState: Sendable {

@@ -1,3 +1,5 @@
+package import PlanModel
+
 /// Chooses the nodes that get a `PreferNoSchedule` taint. Evicted pods should avoid these nodes, because a later wave
 /// drains them.
 package enum PreferNoScheduleTaintPlanner {

@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 
 /// The sequence of versions that an upgrade installs, following <https://kubernetes.io/releases/version-skew-policy/>.
 ///

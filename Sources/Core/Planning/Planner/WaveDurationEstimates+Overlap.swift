@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension WaveDurationEstimates {
     /// Estimates the duration of a run in which a node may start before the previous wave has finished.

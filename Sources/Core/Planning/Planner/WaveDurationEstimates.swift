@@ -1,25 +1,5 @@
 package import ClusterModel
-
-/// A range for a duration, from best case to worst case, in seconds.
-package struct EstimatedDurationRange: Hashable, Sendable, Codable {
-    package var low: Double
-    package var high: Double
-
-    package init(low: Double, high: Double) {
-        self.low = low
-        self.high = high
-    }
-
-    static let zero = EstimatedDurationRange(low: 0, high: 0)
-
-    package static func + (left: EstimatedDurationRange, right: EstimatedDurationRange) -> EstimatedDurationRange {
-        EstimatedDurationRange(low: left.low + right.low, high: left.high + right.high)
-    }
-
-    static func * (range: EstimatedDurationRange, count: Int) -> EstimatedDurationRange {
-        EstimatedDurationRange(low: range.low * Double(count), high: range.high * Double(count))
-    }
-}
+package import PlanModel
 
 /// The expected durations of the steps of a wave: defaults, or times measured in earlier runs.
 package struct WaveDurationEstimates: Hashable, Sendable {

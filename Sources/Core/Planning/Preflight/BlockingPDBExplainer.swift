@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Explains why a disruption limit allows no eviction, and what the user can change. The limit is a PDB, or the limit
 /// that Evenkeel applies to workloads without a PDB.

@@ -1,5 +1,6 @@
 import ClusterModel
 import KubernetesReleases
+import PlanModel
 
 /// A problem that blocks the drain of a node. If the user has accepted the problem with a waiver, the node stays in the
 /// plan and the problem becomes a warning.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension Finding {
     /// Adds what the screen needs to group an outage with others, and to offer the best fix.

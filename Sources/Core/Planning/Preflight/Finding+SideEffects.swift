@@ -1,3 +1,5 @@
+import PlanModel
+
 extension Finding {
     /// True if the finding only reports a side effect of a drain, such as a single replica's downtime. A blocking
     /// finding is no side effect. Neither is an accepted one, which has a `subject`.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Why a pod fits on no other node, and how to fix that.
 struct UnschedulableReason {

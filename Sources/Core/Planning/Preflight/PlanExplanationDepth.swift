@@ -1,3 +1,5 @@
+import PlanModel
+
 /// How much a plan explains. Each level takes longer to compute than the one before.
 package enum PlanExplanationDepth: Comparable, Sendable {
     /// The plan contains only the waves. This level is for callers that create many plans and need speed.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Checks one thing about a plan, and changes nothing.
 ///

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The result of one preflight check. The user's waivers (accepted findings) are not yet applied to it.
 struct PreflightCheckResult {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Tells the user where and how to change a PDB.
 extension PreflightContext {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension PreflightContext {
     /// The name of a PDB or other disruption limit for a message, with its `minAvailable` or `maxUnavailable`.

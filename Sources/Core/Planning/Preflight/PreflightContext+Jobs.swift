@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension PreflightContext {
     /// Returns the pod's Job and the Job's failure count. Nil if the pod has no Job, or the Job does not count

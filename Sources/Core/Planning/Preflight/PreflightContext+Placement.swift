@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension PreflightContext {
     /// True if the pod can stay Pending until its node is back.

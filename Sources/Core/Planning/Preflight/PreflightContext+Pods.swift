@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension PreflightContext {
     /// Returns, for each workload, the first evicted pod for which `matches` is true. `nodes` must be in drain order.

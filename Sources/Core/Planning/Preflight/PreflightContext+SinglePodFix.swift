@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension PreflightContext {
     /// Suggests how to avoid the outage of a workload's only pod. Start-first is the first advice where it is possible.

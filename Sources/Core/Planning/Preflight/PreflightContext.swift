@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The inputs that all preflight checks share. This is a class only so that checks do not copy its large values.
 final class PreflightContext {

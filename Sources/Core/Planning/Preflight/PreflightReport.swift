@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The merged results of the preflight checks that have run. Blocking findings that the user has accepted are already
 /// turned into warnings.

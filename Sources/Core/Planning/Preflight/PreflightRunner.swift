@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Runs the preflight checks in order, and merges their results.
 ///

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Formats resource amounts and time estimates for display.
 enum ResourceQuantityFormatter {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// A resource shortage that keeps a pod from being scheduled. It is measured on the node that comes closest to fitting
 /// the pod.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 extension SchedulingRuleOptionSet {
     /// The finding to report for each broken scheduling rule, in reporting order. `.rounds` means a PDB deadlock.

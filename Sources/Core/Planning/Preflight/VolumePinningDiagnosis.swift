@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Explains why a pod's volumes allow no other node. The explanation is nil if the volumes are not the cause.
 struct VolumePinningDiagnosis {

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// The waves that the search has found, with the simulated cluster before and after them.
 struct WaveSearchOutcome {
     let draft: PlanDraft

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Finds the pods that can be moved without an outage.
 struct RebalanceCandidates {

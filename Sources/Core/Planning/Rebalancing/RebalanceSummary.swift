@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 
 /// The expected or actual effect of moving pods to emptier nodes.
 package struct RebalanceSummary: Hashable, Sendable, Codable {

@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 
 /// Proposes pods to move from full nodes to emptier nodes, one pod at a time.
 ///

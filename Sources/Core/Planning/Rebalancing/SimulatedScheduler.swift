@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Simulates how the default scheduler would place the pods of a cluster.
 struct SimulatedScheduler {

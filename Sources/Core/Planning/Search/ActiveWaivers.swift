@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The policy's waivers that have not expired at planning time. With a waiver, the user accepts a finding that would
 /// block a drain.
@@ -35,12 +36,6 @@ struct ActiveWaivers: Sendable {
 
     func waives(_ rule: Finding.Rule, _ subjects: [String]) -> Bool { waiver(rule, subjects) != nil }
 
-    /// These kinds of findings mean that a disruption limit, such as a PDB, blocks all evictions.
-    static let budgetRules: [Finding.Rule] = [.impossibleBudget, .exhaustedBudget, .unhealthyPods, .uncountedBudget]
-
-    /// In a one-node cluster, the user can allow a PDB violation by accepting any of these kinds of findings.
-    static let oneNodeRules: [Finding.Rule] = [.oneNodeBudget] + budgetRules
-
     /// The finding rules which report that a pod fits on no other node.
     static let placementRules: [Finding.Rule] = [
         .pinnedPod, .noCapacity, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort, .budgetDeadlock,
@@ -51,7 +46,7 @@ struct ActiveWaivers: Sendable {
 
     /// Whether the user has overridden the disruption limit of this PDB or workload. One pod at a time may then be
     /// evicted.
-    func waivesLimit(of subject: String) -> Bool { Self.budgetRules.contains { waives($0, [subject]) } }
+    func waivesLimit(of subject: String) -> Bool { Waiver.budgetRules.contains { waives($0, [subject]) } }
 
     /// What happens to the pod after its eviction, given the findings that the user has accepted.
     func evictionResult(of pod: Pod, onNode node: String, returns: Bool) -> PodEvictionOutcome {
@@ -77,10 +72,10 @@ enum PodEvictionOutcome: UInt8, Sendable {
 extension ActiveWaivers {
     /// The user can accept a finding of `rule` by naming any of these rules.
     private static func relatedRules(of rule: Finding.Rule) -> [Finding.Rule] {
-        if rule == .oneNodeBudget { return oneNodeRules }
-        if budgetRules.contains(rule) { return budgetRules }
+        if rule == .oneNodeBudget { return Waiver.oneNodeRules }
+        if Waiver.budgetRules.contains(rule) { return Waiver.budgetRules }
         // A user who overrides the PDB of a workload with one healthy pod has accepted its outage.
-        if rule == .brokenPod { return [.brokenPod] + budgetRules }
+        if rule == .brokenPod { return [.brokenPod] + Waiver.budgetRules }
         if placementRules.contains(rule) { return placementRules }
         if externalRules.contains(rule) { return externalRules }
         if rule == .machineUnknown { return [.machineUnknown, .machineCheck] }

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Converts the waves that the search has found into the waves of a plan. Replaces node and pod indices with names, and
 /// adds the reason for each wave.

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Tries all groupings of nodes and all placements of pods. Only for small clusters.
 ///
 /// Maximizes the number of drained nodes, however many waves that takes.

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// A tree for quickly finding nodes with enough free capacity. The leaves are the cluster's nodes. For each resource, a
 /// tree entry holds the highest free amount among the leaves below it.
 struct FreeCapacityIndex {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Some pods are already Pending before the drain, because no node has room.
 ///

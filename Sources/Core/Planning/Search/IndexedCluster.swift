@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The cluster in the form that the search needs: nodes, pods and resources are array indices.
 final class IndexedCluster: Sendable {

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// A set of scheduling rules: either the rules that a pod violates on a node, or the rules to ignore.
 struct SchedulingRuleOptionSet: OptionSet, Hashable {
     let rawValue: Int

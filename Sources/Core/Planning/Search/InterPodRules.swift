@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Represents affinity, anti-affinity, topology spread, host ports and shared volumes as counters.
 ///
 /// A counter holds the number of pods that match one rule, for each topology domain. For example, anti-affinity allows

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Builds the `InterPodRules` of a cluster.
 struct InterPodRulesBuilder {

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// For each inter-pod rule, such as anti-affinity: the number of matching pods in each topology domain. The counts are
 /// updated while the search moves pods.
 struct MatchingPodsPerTopologyDomain {

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Divides the nodes into waves. Tries many strategies, and keeps the best result.
 struct MultiStrategyWaveSearch {
     let indexed: IndexedCluster

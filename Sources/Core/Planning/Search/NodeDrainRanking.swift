@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Decides in which order the search adds nodes to waves. A node goes first if its PDBs need the most batches of
 /// evictions.
 struct NodeDrainRanking {

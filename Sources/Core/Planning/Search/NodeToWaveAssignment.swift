@@ -1,3 +1,5 @@
+import PlanModel
+
 /// An assignment of workers to waves, with a random seed for the pod placement of each wave.
 struct NodeToWaveAssignment {
     /// The nodes of each wave.

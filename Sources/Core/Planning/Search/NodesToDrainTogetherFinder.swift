@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Finds nodes that might have to be drained together, because their pods need or block each other.
 enum NodesToDrainTogetherFinder {
     /// Returns groups of nodes to try draining together, the best first. The first groups are nodes linked by pod

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// How many pods of a group may be down because of evictions. The limit is a PDB, or the default limit that Evenkeel
 /// applies to a workload without a PDB.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Lists all disruption limits, how many evictions each allows, and which limits apply to each pod. A limit is a PDB,
 /// or Evenkeel's default limit for a workload without a PDB.

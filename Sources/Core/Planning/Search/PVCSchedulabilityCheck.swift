@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Finds problems with PersistentVolumeClaims that make a pod unschedulable.
 struct PVCSchedulabilityCheck {

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// A long list of counts that is cheap to copy and change. Copies share their pages, and a change copies only one page.
 ///
 /// The search copies its state for each trial. With one count for each anti-affinity rule and node, a plain array would

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// A wave of a candidate plan during the search. Nodes and pods are array indices instead of names.
 struct DraftWave {
     struct Move {

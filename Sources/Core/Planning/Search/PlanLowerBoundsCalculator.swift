@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Computes lower bounds for any plan for these nodes: the fewest waves, eviction batches and evictions.
 ///
 /// The bounds assume that only `podsWaitingForNode` may stay Pending until their own node is back.

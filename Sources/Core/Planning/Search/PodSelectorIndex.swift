@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Finds the unfinished pods that match a label selector. For speed, the pods are indexed by one label of each
 /// selector, and only pods with that label are tested.

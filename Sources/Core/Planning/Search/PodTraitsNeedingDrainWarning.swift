@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Flags for uncommon properties of a pod that a plan warns about, such as a missing controller. Most pods have no
 /// flags, so the checks can skip them quickly.

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// The members of a system that might need a majority.
 struct QuorumMembers: Hashable {
     var name: String

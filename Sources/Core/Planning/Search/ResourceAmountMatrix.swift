@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// A table of resource amounts in one block of memory, with a row for each node or pod.
 struct ResourceAmountMatrix {

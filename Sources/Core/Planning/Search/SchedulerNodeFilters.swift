@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The scheduler's filters that depend only on the node, evaluated for all pods. Pods with equal requirements share one
 /// result.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The allocatable resources of nodes and the requests of pods. Volume attach limits are treated as extra resources.
 ///

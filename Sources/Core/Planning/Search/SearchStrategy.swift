@@ -1,3 +1,5 @@
+import PlanModel
+
 /// One strategy for building waves. The search tries several and keeps the best result.
 struct SearchStrategy {
     enum FirstWaveStrategy {

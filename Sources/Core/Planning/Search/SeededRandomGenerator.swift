@@ -1,3 +1,5 @@
+import PlanModel
+
 /// A random number generator (SplitMix64). The same seed gives the same numbers on every computer and in every Evenkeel
 /// release.
 struct SeededRandomGenerator {

@@ -1,4 +1,6 @@
 package import ClusterModel
+package import PlanModel
+import Verifier
 
 /// Plans the waves for one pass over the nodes, such as the upgrade from 1.34 to 1.35.
 ///

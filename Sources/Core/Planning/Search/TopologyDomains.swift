@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Groups nodes into topology domains by the value of a label.
 struct TopologyDomains: Sendable {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// How many nodes may be out of service at once, in total and in each group of nodes, such as a zone.
 struct UnavailableNodeLimits: Sendable {

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Merges waves that are separate only because of a PDB. The pods are still evicted in batches, but the nodes are
 /// maintained in parallel. Each merge saves the time of one node maintenance.
 struct WaveMerger {

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Moves heavily loaded nodes to earlier waves, unless the plan gets worse.
 ///
 /// The real scheduler does not follow the plan exactly. So each wave splits the free capacity into smaller pieces. Late

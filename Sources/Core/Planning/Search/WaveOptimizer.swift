@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Improves a candidate plan by moving workers between waves (simulated annealing). Aims first for fewer waves, then
 /// for fewer evictions.
 struct WaveOptimizer {

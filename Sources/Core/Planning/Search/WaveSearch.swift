@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Builds the waves one after another, with one search strategy.
 struct WaveSearch {

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Chooses the nodes from which a maintained node is tested.
 package enum ControlNodes {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Tests the first maintained node of each kind with real pods, before the next node gets the playbook.
 ///

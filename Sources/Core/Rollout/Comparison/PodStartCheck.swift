@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Checks that a node can start pods after its maintenance. The node counts as working only when a pod has started on
 /// it since its last step.

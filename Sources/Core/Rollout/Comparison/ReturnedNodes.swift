@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Watches the nodes that this run has already maintained. If one of them seems broken, the playbook might be the
 /// cause. So the run does not start the playbook on further nodes in the meantime.

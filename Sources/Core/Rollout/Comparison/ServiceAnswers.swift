@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// The last answers of the user's probes and of the load balancer. Those of the baseline must work again.
 struct ServiceAnswers: Sendable {

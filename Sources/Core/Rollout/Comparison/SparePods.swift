@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Brings real pods to the nodes that test the playbook.
 ///

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Handles canary waves: small waves that test the playbook first. No larger wave starts until enough canary nodes were
 /// maintained and then watched for problems.

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Tracks whether the run's nodes still have the cordon that the run has set. A user or another tool might uncordon or
 /// cordon a node at any time.

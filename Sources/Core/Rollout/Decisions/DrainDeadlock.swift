@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Handles unschedulable pods that only fit on a node that the run has cordoned.
 struct DrainDeadlock: Sendable {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Implements `NextWaveStartPolicy.eager`: nodes of later waves start as soon as it is safe, while other nodes are
 /// still in maintenance.

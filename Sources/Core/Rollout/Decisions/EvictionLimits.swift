@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// The limits on evictions: Jobs, disruption budgets, and the number of pods that leave at once.
 package enum EvictionLimits {

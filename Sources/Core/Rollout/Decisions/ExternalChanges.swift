@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Handles nodes that were changed from outside the run.
 enum ExternalChanges {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Lets the first node of each kind go alone, so that a bad playbook harms one node, whatever the limit on nodes out is.
 ///

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Skips nodes at a user's request, while the run continues with the other nodes.
 ///

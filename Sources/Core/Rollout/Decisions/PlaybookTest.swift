@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Tells which nodes have tested the playbook. Only a node that has passed without a failure has done so, and only for its
 /// own kind and its own updates. After a repair, the earlier tests do not count any more.

@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 import Planning
 
 /// The move of one pod to an emptier node.

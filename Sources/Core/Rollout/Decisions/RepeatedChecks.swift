@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// The attempts that the repeated checks have had so far.
 struct RepeatedChecks: Sendable {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// How a check goes on after an attempt that has not passed.
 struct RetryPolicy {

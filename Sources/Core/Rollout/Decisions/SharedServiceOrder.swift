@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Where the healthy pods of servers are, among the nodes of the current wave.
 struct ServerPodsInWave {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// The pods that the scheduler has placed on a cordoned node, because they tolerate the cordon. If evicted again, they
 /// would come back again.

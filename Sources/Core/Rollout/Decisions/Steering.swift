@@ -1,3 +1,4 @@
+import PlanModel
 import Planning
 
 /// Puts a `PreferNoSchedule` taint on nodes that await maintenance, so that fewer pods are evicted twice.

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Handles pods that cannot start: keeps the last healthy pod of their workload, and names the reason.
 package enum StuckPods {

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// Turns the validation of a wave against the live cluster into events.
 package enum WaveAdmission {

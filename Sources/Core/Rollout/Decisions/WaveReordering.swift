@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// Lets other nodes go first while the current wave is not safe.
 package enum WaveReordering {

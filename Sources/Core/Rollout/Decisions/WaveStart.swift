@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// The wait of the next wave for its maintenance window, and for its validation against the live cluster.
 struct WaveStart: Sendable {

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 package enum WaveValidationResult: Hashable, Sendable {
     /// The wave is safe to start. `waiting` lists the pods that fit on no other node. These pods stay Pending until

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// The work on the nodes of the current wave.
 enum WaveWork {

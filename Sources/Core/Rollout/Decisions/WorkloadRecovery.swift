@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Tells when the workloads of each uncordoned node are healthy again.
 struct WorkloadRecovery: Sendable {

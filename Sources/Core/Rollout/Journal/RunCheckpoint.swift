@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// A short form of a run's events, enough for another computer to continue the run. Each finished node has only one
 /// entry.

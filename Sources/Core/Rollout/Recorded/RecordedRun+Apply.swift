@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 extension RecordedRun {
     /// Updates the state for one event. Replaying a journal calls this method for each of its events.

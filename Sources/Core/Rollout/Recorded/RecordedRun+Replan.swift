@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Changes the remaining waves of a run. After a pause or a resume, the current wave can have nodes that are maintained
 /// already. They stay in it, because a later wave would maintain them again.

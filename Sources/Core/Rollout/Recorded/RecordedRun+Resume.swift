@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Continues a run in a new process, to finish it or to abort it.
 ///

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Records which nodes the run continues without.
 extension RecordedRun {

@@ -1,5 +1,5 @@
 import ClusterModel
-package import Planning
+package import PlanModel
 
 /// A task is work between waves: a run-once playbook step, or maintenance of a machine without a Node object. Tasks run
 /// one at a time, while no node is in maintenance.

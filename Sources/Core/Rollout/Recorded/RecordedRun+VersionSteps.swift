@@ -1,5 +1,5 @@
 import ClusterModel
-package import Planning
+package import PlanModel
 
 /// The progress of an upgrade through several minor versions, within the present version.
 package struct VersionStepProgress: Hashable, Sendable, Codable {

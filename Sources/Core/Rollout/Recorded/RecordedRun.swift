@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// The state of a run that its journal restores. It knows neither the live cluster nor the present time.
 package struct RecordedRun: Sendable {

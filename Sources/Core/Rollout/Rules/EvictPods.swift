@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 import Planning
 
 /// Evicts the pods that may leave now, and names what keeps the others.

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Asks the ``Rules``, and turns their decisions into effects, timeouts and one timer.
 enum RuleEvaluator {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 struct CarryOutPermanentSkips: RunRule {
     func decide(in run: inout RunView) -> Decision? {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// A wave or a task that is about to start. The same rules guard both.
 struct UpcomingWork {

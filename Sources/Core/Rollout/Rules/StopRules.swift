@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// A script outlives the process that has started it. So a task is not given up while its script still runs: no cordon
 /// would keep the next wave, or the next run, from starting beside it.

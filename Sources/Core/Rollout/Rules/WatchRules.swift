@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Keeps the journal up to date with what the pods do, so that a resume or a takeover knows it too.
 struct RecordPods: BackgroundRule {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Starts a wave when the start rules allow it, and the live cluster shows that it is safe.
 struct StartWave: RunRule {

@@ -1,4 +1,4 @@
-import Planning
+import PlanModel
 
 /// A summary of all nodes of a run. It is cached until a node makes progress, so that a decision in a large run does
 /// not scan all nodes.

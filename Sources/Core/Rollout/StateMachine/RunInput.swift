@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// A fact that the state machine of a run receives.
 package enum RunInput: Sendable {

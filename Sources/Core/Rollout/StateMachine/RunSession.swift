@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// The state of a run that lives only in this process. A resume or an abort begins with a new one.
 ///

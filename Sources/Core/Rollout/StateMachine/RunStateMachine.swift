@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// The state machine of a run. It receives events and cluster changes, and returns the next actions, such as evictions.
 ///

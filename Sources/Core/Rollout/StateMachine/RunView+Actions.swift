@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// The actions in progress, and what they wait for.
 extension RunView {

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Whose cordon a node has, and which cordons of others the user has accepted.
 extension RunView {

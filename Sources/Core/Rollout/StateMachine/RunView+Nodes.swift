@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// How far each node has come.
 extension RunView {

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// What one process knows of a run. The rules decide from it, and the checks of the executor read a copy.
 package struct RunView: Sendable {

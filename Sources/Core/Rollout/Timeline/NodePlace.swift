@@ -1,4 +1,4 @@
-import Planning
+import PlanModel
 
 /// Where a node stands in its run.
 package struct NodePlace: Sendable {

@@ -1,4 +1,4 @@
-package import Planning
+package import PlanModel
 
 /// Tells when the waves of the plan start and end. With `policy.pace: eager`, the run treats all nodes as one long wave.
 package struct PlannedWaveTracker: Sendable {

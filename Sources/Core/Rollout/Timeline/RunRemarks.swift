@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 package import Planning
 
 /// What a run has seen or was told, besides the progress of its work.

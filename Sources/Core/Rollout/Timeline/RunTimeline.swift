@@ -1,6 +1,6 @@
 package import Availability
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// The one reading of a run's journal. Status, the board, hooks, reports and the scheduler only format it.
 ///

@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// A node that the user selected for maintenance, and that has not got it.
 package struct SkippedNodeEntry: Hashable, Sendable, Codable {

@@ -1,6 +1,6 @@
 package import Availability
 import ClusterModel
-package import Planning
+package import PlanModel
 
 /// The history of one task, built from the events of its run.
 package struct TaskTimeline: Sendable {

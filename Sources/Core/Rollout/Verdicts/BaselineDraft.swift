@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// The measurements of a baseline that is not complete yet.
 package struct BaselineDraft: Sendable {

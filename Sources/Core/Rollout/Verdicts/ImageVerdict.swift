@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Decides from the pulls so far whether the last healthy pods on a node may leave, and names the missing pulls.
 ///

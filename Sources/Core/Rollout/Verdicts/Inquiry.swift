@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// The facts that a decision still needs before its event goes into the journal, such as why a pod fails.
 ///

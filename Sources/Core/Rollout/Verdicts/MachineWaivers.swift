@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// The waivers of `machine-check` that are valid at one moment.
 package struct MachineWaivers: Sendable {

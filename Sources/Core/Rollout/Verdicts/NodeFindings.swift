@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Judges what one check has observed on a node after its steps. Its outer half is a `ReturnCheck`.
 package protocol ReturnVerdict {
@@ -19,6 +19,10 @@ package struct NodeFindings: Sendable {
     var loginFailure: FailedAttempt?
 
     package init() {}
+
+    init(losses: [MachineComparison.Loss], changes: [MachineChange] = []) {
+        (self.losses, self.changes) = (losses, changes)
+    }
 
     package mutating func add(_ other: NodeFindings) {
         changes += other.changes

@@ -14,8 +14,6 @@ package enum NodeOfferVerdict: ReturnVerdict {
                 !cluster.allowsSuccessor(of: $0, on: present) && cluster.allowsSuccessor(of: $0, on: earlier)
             }?.id
         }
-        var findings = NodeFindings()
-        (findings.changes, findings.losses) = (offer.changes, offer.losses)
-        return findings
+        return NodeFindings(losses: offer.losses, changes: offer.changes)
     }
 }

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Tells what follows from the troubles of the process that executes the run: its API, its disk and its logins.
 package enum ProcessVerdict {

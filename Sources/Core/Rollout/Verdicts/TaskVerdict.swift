@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 /// Whether a script that an earlier process has started is still running.
 package enum EarlierScript: Sendable {

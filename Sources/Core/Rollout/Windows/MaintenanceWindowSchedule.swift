@@ -32,6 +32,8 @@ package struct MaintenanceWindowSchedule: Hashable, Sendable {
 
     package var isAlwaysOpen: Bool { windows.isEmpty && freezes.isEmpty }
 
+    package func isOpen(at now: Instant) -> Bool { isAlwaysOpen || closingTime(after: now) != nil }
+
     /// Returns when the currently open window closes; nil if none is open. Windows that touch or overlap count as one.
     package func closingTime(after now: Instant) -> Instant? {
         let now = now + (.zero - clockOffset)

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Waits for maintenance windows.
 package enum WindowWaits {

@@ -53,7 +53,7 @@ struct PlaybookReader {
         let ownInputs = document["inputs"].flatMap(Self.inputs) ?? []
         for node in document["include"]?.oneOrMore ?? [] {
             switch includes.content(node) {
-            case .functions(let functions): playbook.add(functions: [functions])
+            case .functions(let functions): playbook.add(functions: functions)
             case .playbook(let other):
                 for key in playbook.conflicts(with: other, ownInputs: ownInputs.map(\.name)) where !includes.isStored {
                     node.reportProblem(

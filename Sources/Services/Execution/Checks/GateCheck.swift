@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import NodeAPI
 import Rollout
 
 /// Asks gates: the user's health checks that must pass before the run continues.

@@ -1,4 +1,5 @@
 import BackendAPI
+import NodeAPI
 import Rollout
 
 /// Reads what a Node object offers, such as its allocatable resources.

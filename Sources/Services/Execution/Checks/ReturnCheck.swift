@@ -1,3 +1,4 @@
+import NodeAPI
 import Rollout
 
 /// Observes a node after its steps. The node stays cordoned until the check's ``Verdict`` has no finding.

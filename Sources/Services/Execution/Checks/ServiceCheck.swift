@@ -1,4 +1,5 @@
 import ClusterModel
+import NodeAPI
 import Rollout
 import Support
 

@@ -1,6 +1,7 @@
 package import BackendAPI
 package import ClusterModel
 import Config
+package import NodeAPI
 import Rollout
 import Support
 

@@ -1,6 +1,6 @@
 import BackendAPI
 package import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// The cluster API for a manual drain. It records the user, not a run, as having cordoned the node. The node stays

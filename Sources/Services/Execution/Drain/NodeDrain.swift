@@ -1,7 +1,8 @@
 package import BackendAPI
 package import ClusterModel
 package import Config
-package import Planning
+package import NodeAPI
+package import PlanModel
 package import Rollout
 package import Support
 

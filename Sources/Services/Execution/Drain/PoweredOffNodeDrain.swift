@@ -1,6 +1,6 @@
 package import BackendAPI
 package import ClusterModel
-import Planning
+import PlanModel
 package import Rollout
 package import Support
 

@@ -1,4 +1,5 @@
 import ClusterModel
+import NodeAPI
 
 /// How long a machine takes to start its services, and to reboot.
 ///

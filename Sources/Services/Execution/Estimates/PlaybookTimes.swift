@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import NodeAPI
 
 /// How long a playbook takes on each machine of a cluster, in seconds.
 struct PlaybookTimes {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// How long the pods of a cluster take to move, from their own start and stop times.
 struct PodMoveTimes {

@@ -1,4 +1,4 @@
-package import Planning
+package import PlanModel
 
 /// The expected length of a run, and what it rests on. All times are in seconds.
 package struct RunLengthEstimate: Hashable, Sendable {

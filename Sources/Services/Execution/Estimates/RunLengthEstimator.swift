@@ -1,5 +1,7 @@
 package import ClusterModel
 import Config
+package import NodeAPI
+package import PlanModel
 package import Planning
 
 /// Estimates the length of a run from the playbook's steps, the pods' own times, and what the machines show.

@@ -1,4 +1,5 @@
 import ClusterModel
+import NodeAPI
 
 /// The SSH address of a node leads to a machine that is not this node.
 struct SSHAddressMismatchError: Error, CustomStringConvertible {

@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
+import NodeAPI
 import Rollout
 import Support
 

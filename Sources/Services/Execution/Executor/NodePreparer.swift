@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
-import Planning
+import NodeAPI
+import PlanModel
 import Rollout
 import Support
 

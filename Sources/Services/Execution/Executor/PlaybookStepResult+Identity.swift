@@ -1,3 +1,4 @@
+import NodeAPI
 import Rollout
 
 extension PlaybookStepResult {

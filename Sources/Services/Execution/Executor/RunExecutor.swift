@@ -1,7 +1,8 @@
 package import BackendAPI
 package import ClusterModel
 import Config
-import Planning
+package import NodeAPI
+import PlanModel
 package import Rollout
 package import Support
 

@@ -1,4 +1,5 @@
 import BackendAPI
+import NodeAPI
 import Rollout
 
 /// Everything outside its process that a run talks to.

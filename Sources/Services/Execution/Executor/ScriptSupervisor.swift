@@ -1,5 +1,6 @@
 import ClusterModel
 import Config
+import NodeAPI
 import Rollout
 import Support
 

@@ -1,7 +1,8 @@
 import BackendAPI
 import ClusterModel
 import Config
-import Planning
+import NodeAPI
+import PlanModel
 import Rollout
 import Support
 

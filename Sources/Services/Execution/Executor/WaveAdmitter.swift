@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
-import Planning
+import NodeAPI
+import PlanModel
 import Rollout
 import Support
 

@@ -1,6 +1,6 @@
 import BackendAPI
 package import ClusterModel
-package import Planning
+package import PlanModel
 import Rollout
 import Support
 

@@ -1,5 +1,6 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
+import Planning
 
 extension Plan {
     /// Returns the plan with a target node for each pod that still has to move. Recomputes the targets if they are

@@ -1,6 +1,6 @@
 import BackendAPI
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// Computes the node conditions that show the maintenance state of each node, such as planned or drained. The

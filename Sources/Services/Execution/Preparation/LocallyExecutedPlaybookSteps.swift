@@ -1,5 +1,5 @@
 import Config
-package import Planning
+package import PlanModel
 import Support
 
 /// The steps and checks of a playbook that run on the operator's computer, and so with the operator's keys.

@@ -1,6 +1,6 @@
 import ClusterModel
 package import Config
-package import Planning
+package import PlanModel
 import Support
 
 extension MaintenancePolicy {

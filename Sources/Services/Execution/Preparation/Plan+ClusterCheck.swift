@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 import Support
 
 extension Plan {

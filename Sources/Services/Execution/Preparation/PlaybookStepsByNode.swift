@@ -1,6 +1,7 @@
 package import ClusterModel
 import Config
-package import Planning
+package import NodeAPI
+package import PlanModel
 import Support
 
 /// The playbook steps for each node of a plan.

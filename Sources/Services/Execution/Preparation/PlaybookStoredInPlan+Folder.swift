@@ -1,5 +1,6 @@
 import Foundation
-package import Planning
+import NodeAPI
+package import PlanModel
 import Support
 
 extension PlaybookStoredInPlan {

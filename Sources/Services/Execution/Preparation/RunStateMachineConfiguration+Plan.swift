@@ -1,5 +1,7 @@
 package import ClusterModel
 package import Config
+import NodeAPI
+package import PlanModel
 package import Planning
 package import Rollout
 

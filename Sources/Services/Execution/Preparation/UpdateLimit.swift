@@ -1,4 +1,4 @@
-package import Planning
+package import PlanModel
 
 /// Tells `library/updates.sh` which package versions a machine may get.
 package enum UpdateLimit: Sendable {

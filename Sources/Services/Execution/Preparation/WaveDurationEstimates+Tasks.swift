@@ -1,5 +1,6 @@
 import ClusterModel
 package import Config
+package import PlanModel
 package import Planning
 
 extension WaveDurationEstimates {

@@ -1,4 +1,4 @@
-package import Planning
+package import PlanModel
 package import Rollout
 import Support
 

@@ -1,6 +1,6 @@
 package import BackendAPI
 package import ClusterModel
-package import Planning
+package import PlanModel
 package import Rollout
 import Support
 

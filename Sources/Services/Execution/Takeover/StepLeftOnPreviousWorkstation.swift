@@ -1,7 +1,7 @@
 package import BackendAPI
 package import ClusterModel
 import Config
-package import Planning
+package import PlanModel
 import Rollout
 
 /// A playbook step that a run's previous computer has started, and that might still be running.

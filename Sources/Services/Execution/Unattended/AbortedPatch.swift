@@ -1,4 +1,4 @@
-package import Planning
+package import PlanModel
 
 /// What a scheduled run was installing when a person or an order aborted it. The scheduler does not try it again.
 package struct AbortedPatch: Hashable, Sendable, Codable {

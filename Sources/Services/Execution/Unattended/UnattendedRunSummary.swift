@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 package import Rollout
 
 /// What the scheduler needs of a run's timeline to decide whether it may resume the run unattended.

@@ -1,7 +1,7 @@
 import ClusterModel
 package import Config
-import Execution
 import Foundation
+import NodeAPI
 package import NodeAccess
 package import Rollout
 import Support

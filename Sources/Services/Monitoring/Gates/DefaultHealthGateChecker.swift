@@ -1,10 +1,10 @@
 package import ClusterModel
 package import Config
-import Execution
 import Foundation
 import HTTP
 import NIOCore
 import NIOPosix
+import NodeAPI
 import Support
 
 /// Checks gates from the computer that runs Evenkeel, or through a node. A gate is a health check that must pass before

@@ -1,5 +1,5 @@
 import Config
-package import Execution
+package import NodeAPI
 package import NodeAccess
 
 /// Checks gates from a node, over SSH. A gate is a health check that must pass before a run continues.

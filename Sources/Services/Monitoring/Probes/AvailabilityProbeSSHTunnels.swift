@@ -1,8 +1,8 @@
 import ClusterModel
 import Config
-package import Execution
 import Foundation
 import HTTP
+package import NodeAPI
 package import NodeAccess
 import SSH
 import Support

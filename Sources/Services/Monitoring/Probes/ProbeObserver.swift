@@ -1,8 +1,8 @@
 import Availability
 package import ClusterModel
 package import Config
-import Execution
 import LibCrypto
+import NodeAPI
 package import NodeAccess
 package import Rollout
 import Support

@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
 import KubernetesReleases
+import PlanModel
 import Planning
 
 /// Checks what must change before the cluster can be upgraded.

@@ -1,5 +1,6 @@
 package import BackendAPI
 package import ClusterModel
+import PlanModel
 import Planning
 
 /// The result of `evenkeel doctor`: the problems of a cluster, the most severe first.

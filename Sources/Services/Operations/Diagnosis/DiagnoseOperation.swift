@@ -3,7 +3,7 @@ import ClusterModel
 package import Config
 import Execution
 import NodeAccess
-import Planning
+import PlanModel
 import Support
 
 /// Finds what would go wrong in a maintenance. It changes nothing.

@@ -1,5 +1,5 @@
 import ClusterModel
-import Execution
+import NodeAPI
 import NodeAccess
 import Support
 

@@ -1,6 +1,6 @@
 import ClusterModel
-import Execution
 import KubernetesReleases
+import NodeAPI
 import NodeAccess
 
 /// Configuration that is read from the nodes over SSH, and that only the upgrade checks need.

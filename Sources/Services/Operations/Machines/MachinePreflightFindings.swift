@@ -1,8 +1,8 @@
 import ClusterModel
 import Config
-import Execution
+import NodeAPI
 import NodeAccess
-import Planning
+import PlanModel
 
 /// The results of the preflight checks that ran on the nodes over SSH, as findings for a plan.
 struct MachinePreflightFindings: Sendable {

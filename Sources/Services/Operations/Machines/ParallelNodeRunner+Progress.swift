@@ -1,4 +1,4 @@
-package import Execution
+package import NodeAPI
 package import NodeAccess
 import Support
 import Synchronization

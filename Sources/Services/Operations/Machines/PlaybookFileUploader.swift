@@ -2,7 +2,7 @@ package import ClusterModel
 package import Config
 import Execution
 package import NodeAccess
-package import Planning
+package import PlanModel
 import SSH
 import Support
 

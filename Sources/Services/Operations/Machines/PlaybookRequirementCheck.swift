@@ -1,6 +1,6 @@
 import ClusterModel
 import Config
-import Planning
+import PlanModel
 
 /// Checks the `requires` section of a playbook against what the cluster's API shows. Needs no SSH.
 struct PlaybookRequirementCheck {

@@ -2,8 +2,9 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import NodeAPI
 import NodeAccess
-import Planning
+import PlanModel
 import Support
 
 extension SSHAccessForPlan {

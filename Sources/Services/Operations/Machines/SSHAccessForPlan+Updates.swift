@@ -1,7 +1,8 @@
 import ClusterModel
 import Execution
+import NodeAPI
 package import NodeAccess
-import Planning
+import PlanModel
 import Support
 
 extension SSHAccessForPlan {

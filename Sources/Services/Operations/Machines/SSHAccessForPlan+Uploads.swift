@@ -1,8 +1,9 @@
 import ClusterModel
 import Config
 import Execution
+import NodeAPI
 import NodeAccess
-import Planning
+import PlanModel
 import Rollout
 import SSH
 import Support

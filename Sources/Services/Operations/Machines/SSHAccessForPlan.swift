@@ -3,8 +3,9 @@ import Config
 package import Execution
 import Foundation
 import NIOPosix
+import NodeAPI
 package import NodeAccess
-import Planning
+import PlanModel
 import SSH
 import Support
 

@@ -2,6 +2,7 @@ import ClusterModel
 import Config
 import Execution
 import NodeAccess
+import PlanModel
 import Planning
 
 /// The checks of `plan --ssh`: logs in to every node, and runs the playbook's preflight checks on it.

@@ -1,7 +1,7 @@
 package import BackendAPI
 package import ClusterModel
 package import Config
-package import Planning
+package import PlanModel
 package import Storage
 import Support
 

@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
-import Planning
+import PlanModel
 
 /// Tells in a plan what its run will not compare with the state before the maintenance, and why.
 ///

@@ -1,6 +1,6 @@
 import ClusterModel
 import Foundation
-package import Planning
+package import PlanModel
 package import Reporting
 import Rollout
 package import Storage

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Support
 
 /// Checks a `--trial` upgrade, which can still be rolled back. The control plane runs the new version, but emulates the

@@ -1,5 +1,6 @@
 import ClusterModel
 import Execution
+import PlanModel
 import Planning
 
 /// Tells why several workers go alone, and what that costs.

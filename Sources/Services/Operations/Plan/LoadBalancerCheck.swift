@@ -1,7 +1,7 @@
 import ClusterModel
 import Config
 import Monitoring
-import Planning
+import PlanModel
 import Rollout
 
 /// Keeps a plan from taking all working servers of a backend out of the load balancer.

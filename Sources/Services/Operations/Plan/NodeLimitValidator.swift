@@ -1,8 +1,9 @@
 import ClusterModel
 import Config
-import Planning
+import PlanModel
 import SSH
 import Support
+import Verifier
 
 /// Refuses a limit that matches no node, because it would not protect the node that it was meant for.
 ///

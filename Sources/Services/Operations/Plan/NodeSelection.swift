@@ -1,6 +1,6 @@
 package import ClusterModel
 import Config
-package import Planning
+package import PlanModel
 
 /// The nodes that the user has chosen for a plan.
 package struct NodeSelection: Sendable {

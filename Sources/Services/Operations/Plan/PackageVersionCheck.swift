@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Refuses the version of a package, such as `1.36.2-1.1`, as the target of an upgrade. No kubelet would report it.
 enum PackageVersionCheck {

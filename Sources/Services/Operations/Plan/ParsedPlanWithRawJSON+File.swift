@@ -3,7 +3,7 @@ import Config
 package import Execution
 import Foundation
 import LibCrypto
-import Planning
+import PlanModel
 import Support
 
 extension ParsedPlanWithRawJSON {

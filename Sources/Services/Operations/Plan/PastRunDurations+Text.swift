@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 import Planning
 import Reporting
 

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 extension Plan {
     /// True if a run of the plan has anything to do.

@@ -1,7 +1,7 @@
 package import ClusterModel
 import Config
 import KubernetesReleases
-package import Planning
+package import PlanModel
 
 /// The waves of a plan and the work between them, in the order of the run.
 package struct PlanExecutionOutline {

@@ -1,6 +1,6 @@
 import ClusterModel
 import Foundation
-package import Planning
+package import PlanModel
 import Support
 
 /// The content of a plan file: the plan, and the notes that are only shown to users.

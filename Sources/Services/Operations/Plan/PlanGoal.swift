@@ -1,6 +1,6 @@
 package import ClusterModel
 package import Config
-package import Planning
+package import PlanModel
 
 /// What the user wants a plan for.
 package enum PlanGoal: Sendable {

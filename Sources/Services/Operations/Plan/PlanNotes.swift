@@ -3,6 +3,7 @@ package import ClusterModel
 package import Config
 import Execution
 import Foundation
+package import PlanModel
 package import Planning
 package import Reporting
 package import Rollout

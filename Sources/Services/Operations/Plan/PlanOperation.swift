@@ -3,7 +3,7 @@ package import ClusterModel
 package import Config
 import Execution
 import NodeAccess
-package import Planning
+package import PlanModel
 import Reporting
 import Storage
 import Support

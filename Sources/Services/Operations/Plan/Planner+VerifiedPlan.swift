@@ -1,6 +1,8 @@
 import ClusterModel
+import PlanModel
 import Planning
 import Support
+import Verifier
 
 extension Planner {
     /// Returns the plan if `PlanVerifier` finds it safe. Otherwise falls back to the latest safe plan from the

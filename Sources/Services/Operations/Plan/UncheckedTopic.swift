@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// Something that matters for a plan, and that the planner could not look at. Plan files store the raw values.
 package enum UncheckedTopic: String, CaseIterable {

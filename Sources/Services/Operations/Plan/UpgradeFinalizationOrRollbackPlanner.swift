@@ -2,7 +2,8 @@ package import BackendAPI
 import ClusterModel
 package import Config
 package import Execution
-package import Planning
+package import PlanModel
+import Planning
 import Rollout
 import Storage
 import Support

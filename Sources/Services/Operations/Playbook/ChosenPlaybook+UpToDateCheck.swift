@@ -2,8 +2,9 @@ import ClusterModel
 import Config
 import Execution
 import NIOPosix
+import NodeAPI
 import NodeAccess
-import Planning
+import PlanModel
 import Rollout
 import Support
 

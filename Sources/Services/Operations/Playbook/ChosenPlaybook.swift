@@ -2,7 +2,8 @@ import ClusterModel
 package import Config
 package import Execution
 import Foundation
-package import Planning
+import NodeAPI
+package import PlanModel
 import Support
 
 /// The playbook that `--playbook` names. It is validated before the cluster is read.

@@ -1,7 +1,7 @@
 package import ClusterModel
 package import Config
 import Execution
-import Planning
+import PlanModel
 import Support
 
 extension PlaybookStoredInPlan {

@@ -1,7 +1,7 @@
 import Config
 import Execution
 import Foundation
-package import Planning
+package import PlanModel
 import Support
 
 /// The values for a playbook's inputs that the user passes to a run.

@@ -1,7 +1,7 @@
 import Availability
 package import ClusterModel
 import Foundation
-package import Planning
+package import PlanModel
 package import Reporting
 package import Rollout
 package import Storage

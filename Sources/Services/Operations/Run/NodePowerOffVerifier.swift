@@ -1,8 +1,8 @@
 package import ClusterModel
 import Config
-import Execution
 import Monitoring
 import NIOCore
+import NodeAPI
 package import NodeAccess
 import SSH
 import Support

@@ -1,6 +1,6 @@
 import ClusterModel
 import NodeAccess
-import Planning
+import PlanModel
 import Rollout
 
 /// A powered-off node that the plan replaces, together with the object that removes its pods.

@@ -1,6 +1,8 @@
 import ClusterModel
 import Execution
+import NodeAPI
 import NodeAccess
+import PlanModel
 import Planning
 import Support
 

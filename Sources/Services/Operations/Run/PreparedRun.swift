@@ -2,8 +2,9 @@ import BackendAPI
 package import ClusterModel
 package import Config
 package import Execution
+package import NodeAPI
 package import NodeAccess
-import Planning
+import PlanModel
 import Reporting
 package import Rollout
 import Storage

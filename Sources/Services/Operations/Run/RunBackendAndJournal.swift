@@ -2,7 +2,7 @@ package import BackendAPI
 package import ClusterModel
 import Config
 package import Execution
-import Planning
+import PlanModel
 import Rollout
 package import Storage
 import Support

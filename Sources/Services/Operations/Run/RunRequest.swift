@@ -2,7 +2,7 @@ package import BackendAPI
 package import Config
 package import Execution
 package import NodeAccess
-import Planning
+import PlanModel
 package import Rollout
 import Storage
 import Support

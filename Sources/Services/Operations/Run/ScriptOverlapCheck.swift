@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Execution
-import Planning
+import PlanModel
 import Rollout
 import Support
 

@@ -1,6 +1,6 @@
 import Config
 import Execution
-import Planning
+import PlanModel
 import Support
 
 /// The user's approval of a playbook that is stored in the cluster, needed to continue a run from another computer.

@@ -1,6 +1,6 @@
 import Execution
 import Foundation
-import Planning
+import PlanModel
 import Support
 
 /// The setup of a terminal in which all commands act on the practice cluster.

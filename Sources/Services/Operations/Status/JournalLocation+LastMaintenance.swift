@@ -1,7 +1,7 @@
 import Availability
 package import ClusterModel
 import Execution
-import Planning
+import PlanModel
 import Rollout
 import Storage
 import Support

@@ -1,6 +1,6 @@
 package import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 import Storage

@@ -1,6 +1,6 @@
 import Config
 import Execution
-import Planning
+import PlanModel
 import Rollout
 
 extension RunHistory {

@@ -1,7 +1,7 @@
 package import ClusterModel
 package import Execution
 import Foundation
-package import Planning
+package import PlanModel
 package import Rollout
 package import Storage
 import Support

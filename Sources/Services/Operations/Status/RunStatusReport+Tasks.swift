@@ -1,6 +1,6 @@
 package import ClusterModel
 import Execution
-import Planning
+import PlanModel
 import Reporting
 package import Rollout
 

@@ -1,7 +1,7 @@
 import Availability
 package import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 package import Rollout
 
 /// What one run did to one node, or to a machine that is no Node, as an auditor asks for it.

@@ -1,5 +1,6 @@
 import Availability
 package import ClusterModel
+package import PlanModel
 package import Planning
 
 /// Predicts how long each workload is down, or short of pods, while a plan runs.

@@ -1,7 +1,7 @@
 import Availability
 import ClusterModel
 import Foundation
-import Planning
+import PlanModel
 import Rollout
 
 /// The days of a period, and the maintenance on them.

@@ -1,6 +1,6 @@
 package import Availability
 package import ClusterModel
-package import Planning
+package import PlanModel
 package import Rollout
 
 /// All records of a cluster from runs and from `evenkeel watch`. Reports for any period are computed from them.

@@ -1,6 +1,6 @@
 import Availability
 package import ClusterModel
-import Planning
+import PlanModel
 package import Rollout
 
 extension AvailabilityReport {

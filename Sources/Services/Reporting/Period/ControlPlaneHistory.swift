@@ -1,6 +1,6 @@
 import Availability
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// When the cluster's API did not answer, and which maintenance that follows from.

@@ -1,6 +1,6 @@
 import Availability
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// An outage of a workload whose pod stayed on a node while a run worked on that node.

@@ -1,6 +1,6 @@
 import Availability
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// One run in the `AvailabilityHistory`: its timeline as of the report, and its health samples.

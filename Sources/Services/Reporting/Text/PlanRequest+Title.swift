@@ -1,5 +1,5 @@
 package import ClusterModel
-package import Planning
+package import PlanModel
 
 extension PlanRequest {
     /// "trial" for a control-plane upgrade that can be rolled back, "rollback" for the run that reverts it, and

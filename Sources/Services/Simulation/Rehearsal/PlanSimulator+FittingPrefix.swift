@@ -1,4 +1,4 @@
-import Planning
+import PlanModel
 
 /// The first waves of a plan that fit in a maintenance window. Used if the window is too short for the whole plan.
 package struct PartialPlanForShortWindow: Sendable, Hashable, Encodable {

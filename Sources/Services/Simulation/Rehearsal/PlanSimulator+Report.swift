@@ -1,6 +1,6 @@
 package import ClusterModel
 import Execution
-package import Planning
+package import PlanModel
 import Support
 
 extension PlanSimulator {

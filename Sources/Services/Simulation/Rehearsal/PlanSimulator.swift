@@ -1,6 +1,7 @@
 package import ClusterModel
 import Execution
-package import Planning
+package import PlanModel
+import Planning
 package import Rollout
 
 /// Simulates a plan many times on a copy of the cluster, using the production code in virtual time.

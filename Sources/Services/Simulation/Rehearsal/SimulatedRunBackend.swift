@@ -1,8 +1,9 @@
 package import BackendAPI
 package import ClusterModel
 package import Config
-package import Execution
-package import Planning
+import Execution
+package import NodeAPI
+package import PlanModel
 package import Rollout
 import Synchronization
 

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// The immutable data of a simulated cluster, with nodes, pods and workloads identified by index.
 package struct SimulationInput: Sendable {

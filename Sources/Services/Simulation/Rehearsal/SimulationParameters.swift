@@ -1,5 +1,6 @@
 package import ClusterModel
 import Foundation
+import PlanModel
 package import Planning
 import Support
 

@@ -1,5 +1,5 @@
 package import ClusterModel
-import Planning
+import PlanModel
 
 /// The statistics of many simulated runs of a plan, as `evenkeel rehearse` reports them.
 package struct SimulationReport: Sendable, Encodable {

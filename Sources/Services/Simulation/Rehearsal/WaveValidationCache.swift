@@ -1,6 +1,6 @@
 import ClusterModel
 package import Execution
-import Planning
+import PlanModel
 import Rollout
 import Support
 import Synchronization

@@ -1,6 +1,6 @@
 import Availability
 import ClusterModel
-import Planning
+import PlanModel
 import Rollout
 
 /// Computes every report figure of a simulated run independently of the product. Cuts the time at every change, and

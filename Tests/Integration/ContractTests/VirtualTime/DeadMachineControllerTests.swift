@@ -1,7 +1,7 @@
 import ClusterModel
 import Config
 import Execution
-import RemoteAgent
+import Scheduler
 import Simulation
 import Support
 import Synchronization

@@ -1,6 +1,6 @@
 import ClusterModel
 import Execution
-import Planning
+import PlanModel
 import Rollout
 
 /// The last run in the simulation, with its plan and journal.

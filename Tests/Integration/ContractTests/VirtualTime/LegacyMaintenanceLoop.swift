@@ -1,8 +1,8 @@
 import ClusterModel
 import Config
 import Execution
-import RemoteAgent
 import Rollout
+import Scheduler
 import Support
 
 /// An old version of the `evenkeel maintain` loop, with its known bugs. It tests `MaintenanceRuleChecker`: a checker

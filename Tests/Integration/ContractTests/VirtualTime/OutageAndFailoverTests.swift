@@ -1,6 +1,7 @@
 import ClusterModel
 import Foundation
 import Kubernetes
+import PlanModel
 import Planning
 import Simulation
 import TestSupport

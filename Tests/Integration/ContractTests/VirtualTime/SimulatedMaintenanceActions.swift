@@ -1,9 +1,10 @@
 import ClusterModel
 import Config
 import Execution
-import Planning
-import RemoteAgent
+import Orders
+import PlanModel
 import Rollout
+import Scheduler
 import Simulation
 import Support
 import Synchronization

@@ -1,6 +1,5 @@
 import ClusterModel
-import Execution
-import Planning
+import PlanModel
 import Rollout
 import Support
 

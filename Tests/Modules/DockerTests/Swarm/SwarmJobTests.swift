@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Foundation
+import PlanModel
 import Planning
 import Synchronization
 import Testing

@@ -1,5 +1,6 @@
 import BackendAPI
 import ClusterModel
+import PlanModel
 import Planning
 import Testing
 

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterModel
 import Config
 import Execution
+import PlanModel
 import Planning
 import TestSupport
 import Testing

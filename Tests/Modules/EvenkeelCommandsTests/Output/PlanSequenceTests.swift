@@ -2,6 +2,7 @@ import ClusterModel
 import Config
 import Execution
 import Foundation
+import PlanModel
 import Planning
 import Reporting
 import Testing

@@ -1,5 +1,6 @@
 import ClusterModel
 import Foundation
+import PlanModel
 import Planning
 import Reporting
 import TestSupport
@@ -247,7 +248,7 @@ struct PlanTextRendererTests {
 
     @Test(arguments: Finding.Rule.allCases)
     func `every rule has a plural headline for several findings`(rule: Finding.Rule) {
-        #expect(FindingHeadline.all[rule] != nil)
+        #expect(FindingRow.all.count { $0.code == rule } == 1)
         for severity in [Finding.Severity.obstacle, .warning] {
             let words = FindingHeadline.of(rule, severity).text(2).description.split { !$0.isLetter }
             #expect(!words.contains { ["it", "its"].contains($0) }, "\(words)")

@@ -1,6 +1,6 @@
 import ClusterModel
 import Execution
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 import Testing

@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
-import Execution
+import NodeAPI
 import Simulation
 import Support
 import Synchronization

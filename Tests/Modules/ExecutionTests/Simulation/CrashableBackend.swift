@@ -1,7 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Config
-import Execution
+import NodeAPI
 import Rollout
 import Simulation
 import Support

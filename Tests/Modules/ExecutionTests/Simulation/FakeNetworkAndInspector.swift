@@ -2,6 +2,7 @@ import BackendAPI
 import ClusterModel
 import Config
 import Execution
+import NodeAPI
 import Rollout
 import Synchronization
 

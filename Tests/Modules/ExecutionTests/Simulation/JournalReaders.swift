@@ -3,7 +3,7 @@ import ClusterModel
 import Execution
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Rollout
 
 @testable import Reporting

@@ -1,7 +1,8 @@
 import ClusterModel
 import Config
 import Execution
-import Planning
+import NodeAPI
+import PlanModel
 import Rollout
 import Simulation
 import Synchronization

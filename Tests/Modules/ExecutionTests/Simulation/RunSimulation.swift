@@ -2,7 +2,8 @@ import BackendAPI
 import ClusterModel
 import Config
 import Execution
-import Planning
+import NodeAPI
+import PlanModel
 import Rollout
 import Simulation
 import Synchronization

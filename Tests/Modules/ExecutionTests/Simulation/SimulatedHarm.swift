@@ -1,6 +1,7 @@
 import BackendAPI
 import ClusterModel
 import Execution
+import NodeAPI
 import Rollout
 import Simulation
 import Synchronization

@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import NodeAPI
 import Rollout
 import Simulation
 import Support

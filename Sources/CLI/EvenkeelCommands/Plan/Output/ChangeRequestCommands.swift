@@ -1,6 +1,6 @@
 import ClusterModel
 import Operations
-import Planning
+import PlanModel
 import Reporting
 
 /// The commands of a change request. Each gets exactly the options of the plan that it accepts and needs.

@@ -1,7 +1,7 @@
 import ClusterModel
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders a plan as Markdown or HTML for a change request: two pages that a board can approve.

@@ -2,7 +2,7 @@ import ClusterModel
 import Config
 import Foundation
 import Operations
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders the findings that block nodes. Each cause appears once, with the affected objects and advice.

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Findings that are shown together, because they have the same problem and the same advice on how to solve it.
 struct FindingsWithSameCause {
@@ -110,7 +110,7 @@ struct FindingsWithSameCause {
 
     /// True if the headline alone does not explain the problem, so each affected object needs its own message.
     var needsDetails: Bool {
-        subjects.count > 1 && !usesFirstMessage && !FindingHeadline.selfExplanatoryRules.contains(first.rule)
+        subjects.count > 1 && !usesFirstMessage && !first.rule.row.has(.selfExplanatory)
     }
 
     var withoutFirst: FindingsWithSameCause { FindingsWithSameCause(findings: Array(findings.dropFirst())) }

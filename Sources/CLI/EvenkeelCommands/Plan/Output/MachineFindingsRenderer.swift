@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders the problems that the SSH checks found at the start of a run. Each cause appears once, with its nodes and

@@ -1,6 +1,6 @@
 import ClusterModel
 import Operations
-import Planning
+import PlanModel
 
 /// The command that the user should run after planning, ready to copy.
 enum NextCommandHint {

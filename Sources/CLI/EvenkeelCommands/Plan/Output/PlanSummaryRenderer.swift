@@ -2,7 +2,7 @@ import ClusterModel
 import Config
 import Execution
 import Operations
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders the first lines of a plan's output: whether the plan can be executed, and how long it takes.

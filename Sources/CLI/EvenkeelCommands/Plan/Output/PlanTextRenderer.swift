@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Operations
+import PlanModel
 import Planning
 import Reporting
 import Rollout

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders a plan's warnings and notes, with one paragraph for each kind of finding.

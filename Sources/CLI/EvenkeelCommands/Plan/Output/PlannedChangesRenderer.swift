@@ -1,6 +1,6 @@
 import ClusterModel
 import Operations
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders the updates of a plan, and the kinds of nodes that go alone.

@@ -1,6 +1,6 @@
 import Config
 import Operations
-import Planning
+import PlanModel
 
 /// Lists exactly what a plan runs on its nodes, for review: the full playbook and its inputs.
 struct PlaybookSourceRenderer: Sendable {

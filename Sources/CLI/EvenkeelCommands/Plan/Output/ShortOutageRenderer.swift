@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders the workloads that are down while their only pod moves. The workloads of one application are one outage.

@@ -1,6 +1,7 @@
 import ClusterModel
 import Operations
-import Planning
+import PlanModel
+import Verifier
 
 /// The result of `evenkeel verify`: whether a plan is valid on a cluster, and its violations.
 struct VerifyCommandResult: Encodable {

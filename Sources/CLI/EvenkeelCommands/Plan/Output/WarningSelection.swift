@@ -1,15 +1,11 @@
 import ClusterModel
-import Planning
+import PlanModel
 
 /// Selects the warnings and notes that a plan shows, and groups them. The widest outage comes first.
 struct WarningSelection {
     let groups: [FindingsWithSameCause]
     /// The smaller outages that are shown as a part of a wider one, by the `outageScope` of both.
     let includedOutages: [String: [Finding]]
-
-    private static let alwaysShownNotes: Set<Finding.Rule> = [
-        .jobRunning, .controlPlaneQuorum, .singleReplica, .notChecked,
-    ]
 
     /// - Parameter isVerbose: true to show every note, and every outage on its own.
     init(_ all: [Finding], isVerbose: Bool) {
@@ -20,7 +16,7 @@ struct WarningSelection {
             return switch finding.severity {
             case .obstacle: false
             case .warning: true
-            case .note: isVerbose || Self.alwaysShownNotes.contains(finding.rule) || finding.isWaitingForNode
+            case .note: isVerbose || finding.rule.row.has(.shownAsNote) || finding.isWaitingForNode
             }
         }
         let wide = Set(shown.filter(\.isSharedServiceOutage).map(\.outageScope))
@@ -48,38 +44,16 @@ struct WarningSelection {
 
 extension Finding {
     /// True for the outage of something that other workloads need, such as DNS.
-    var isSharedServiceOutage: Bool { Rule.sharedServiceOutages.contains(rule) }
+    var isSharedServiceOutage: Bool { rule.row.has(.sharedOutage) }
 
     /// The application that is down, or else the workload.
     var outageScope: String { application ?? workload.map { "\($0)" } ?? name }
 
-    /// True if the finding is about a pod that fits on no other node. That pod stays Pending until its own node is
-    /// uncordoned.
-    var isWaitingForNode: Bool {
-        let rules: Set<Rule> = [
-            .noCapacity, .pinnedPod, .podAffinity, .podAntiAffinity, .topologySpread, .volume, .hostPort,
-        ]
-        return severity != .obstacle && rules.contains(rule)
-    }
+    /// True if the finding is about a pod that stays Pending until its own node is uncordoned.
+    var isWaitingForNode: Bool { severity != .obstacle && rule.row.has(.waitsForNode) }
 
-    /// Findings with the greatest impact on users have the lowest rank.
-    fileprivate var impactRank: Int {
-        if let index = Rule.sharedServiceOutages.firstIndex(of: rule) { return index - 20 }
-        if outage != nil || rule == .localData { return 0 }
-        if isWaitingForNode { return severity == .warning ? 3 : 6 }
-        switch rule {
-        case .imageUnavailable: return -4
-        case .entryPoint: return -3
-        case .dataCopies, .unhealthyData: return -2
-        case .lostMajority: return -1
-        case .emptyDirectory: return severity == .warning ? 0 : 4
-        case .singleReplica: return severity == .warning ? 1 : 6
-        case .wideBudget: return 1
-        case .singleWebhookPod, .sealedVault, .controlPlaneQuorum, .preemption: return 2
-        case .jobRunning, .barePod, .awaitedPod: return 4
-        default: return severity == .warning ? 5 : 6
-        }
-    }
+    /// An outage ranks by what it is, and not by its rule, unless other workloads need what is down.
+    fileprivate var impactRank: Int { outage != nil && !isSharedServiceOutage ? 0 : rule.row.rank(of: severity) }
 
     fileprivate var warningGroupKey: FindingsWithSameCause.GroupingKey {
         // The pods that wait for their node are one group. The reasons differ, but the effect is the same.

@@ -1,4 +1,4 @@
-import Planning
+import PlanModel
 
 /// Renders the explanation of why the plan does not drain a node in an earlier wave.
 struct WaveAssignmentExplanationRenderer {

@@ -1,5 +1,5 @@
 import ClusterModel
-import Planning
+import PlanModel
 import Reporting
 
 /// Lists the pods of a wave in eviction order, each with its target node. Also lists the PDBs that cover these

@@ -1,6 +1,6 @@
 import ClusterModel
 import Operations
-import Planning
+import PlanModel
 import Reporting
 
 /// Renders the waves of a plan as a table. If there are many, the middle ones are folded into one row.

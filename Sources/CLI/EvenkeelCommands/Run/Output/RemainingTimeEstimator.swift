@@ -1,6 +1,6 @@
 import ClusterModel
 import Execution
-import Planning
+import PlanModel
 import Rollout
 
 /// Estimates the remaining time of a run: at first from the plan's estimate, and then from the nodes done so far.

@@ -1,6 +1,7 @@
 import ClusterModel
 import Execution
 import Operations
+import PlanModel
 import Planning
 import Reporting
 import Rollout

@@ -1,5 +1,5 @@
 import Operations
-import Planning
+import PlanModel
 import Support
 
 extension RunProgressDisplay {

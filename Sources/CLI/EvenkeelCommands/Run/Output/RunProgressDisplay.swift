@@ -1,7 +1,7 @@
 import ClusterModel
 import Execution
 import Operations
-import Planning
+import PlanModel
 import Reporting
 import Rollout
 import Support

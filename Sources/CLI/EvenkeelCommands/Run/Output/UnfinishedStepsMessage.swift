@@ -1,7 +1,7 @@
 import ClusterModel
 import Execution
 import Operations
-import Planning
+import PlanModel
 import Rollout
 
 /// Lists the playbook steps that a stopping run still waits for. A silent one gets the command that ends it.

@@ -1,3 +1,5 @@
+import PlanModel
+
 extension WaveSearchState {
     /// Whether the policy and the disruption limits allow `node` in the current wave. Does not check capacity.
     func mayJoin(_ node: Int) -> Bool {

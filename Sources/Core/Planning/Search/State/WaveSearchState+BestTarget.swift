@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Chooses the target node of one pod. The search spends most of its time here, so the loops over nodes allocate no
 /// memory.
 extension WaveSearchState {

@@ -1,3 +1,5 @@
+import PlanModel
+
 extension WaveSearchState {
     /// Completes the current wave in the simulation: the evicted pods move to their target nodes, and the drained nodes
     /// come back empty.

@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Handles pods that have affinity to each other and move within one topology domain, such as a zone.
 ///
 /// If their PDB keeps one of them running, the affinity stays satisfied during the whole wave.

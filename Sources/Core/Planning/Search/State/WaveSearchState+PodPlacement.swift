@@ -1,3 +1,5 @@
+import PlanModel
+
 extension WaveSearchState {
     /// Options for choosing a pod's target node.
     struct PlacementOptions {

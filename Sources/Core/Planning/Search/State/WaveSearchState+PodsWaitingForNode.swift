@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Handles evicted pods that fit on no other node, and so stay Pending until their own node is back.
 extension WaveSearchState {

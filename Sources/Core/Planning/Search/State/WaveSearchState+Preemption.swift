@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Simulates preemption: the scheduler deletes pods of lower priority so that an unschedulable pod fits.
 extension WaveSearchState {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Some evicted pods stay Pending until their own node is back. Pending pods from other drained nodes might fill that
 /// node first. This extension checks that enough room is left.

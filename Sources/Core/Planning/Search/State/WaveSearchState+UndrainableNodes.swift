@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Caches the nodes that cannot be drained because one of their pods fits nowhere else.
 ///
 /// In a full cluster this is true of most nodes, and they would otherwise be retried for each wave.

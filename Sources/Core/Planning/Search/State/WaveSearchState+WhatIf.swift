@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Simulates the drain of a single node. The state is unchanged afterwards.
 extension WaveSearchState {

@@ -1,3 +1,5 @@
+import PlanModel
+
 extension WaveSearchState {
     /// Some rules can be checked only for the wave as a whole. This method checks them: topology spread, pod affinity,
     /// and the rules for waiting pods. A waiting pod stays Pending until its own node is back.

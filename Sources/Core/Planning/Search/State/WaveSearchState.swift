@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// The state of the search: the node of every pod, and the wave that is being built.
 struct WaveSearchState {

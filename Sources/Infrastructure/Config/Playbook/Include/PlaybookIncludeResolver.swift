@@ -4,7 +4,8 @@ import BuiltInPlaybooks
 final class PlaybookIncludeResolver {
     /// The content of an included file.
     enum IncludedLibraryOrPlaybook {
-        case functions(PlaybookShellLibrary)
+        /// The file, after those that it needs.
+        case functions([PlaybookShellLibrary])
         case playbook(Playbook)
     }
 
@@ -43,7 +44,10 @@ final class PlaybookIncludeResolver {
             return node.reportProblem("`\(name)` includes itself", fix: "remove this entry")
         }
         guard let (text, isBuiltIn) = find(path, builtIn: relative, node) else { return nil }
-        if path.hasSuffix(".sh") { return functions(text, path, node).map(IncludedLibraryOrPlaybook.functions) }
+        if path.hasSuffix(".sh") {
+            var seen: Set = [path]
+            return libraries(text, at: path, node, &seen).map(IncludedLibraryOrPlaybook.functions)
+        }
         stack.append((path, isBuiltIn))
         defer { stack.removeLast() }
         do {
@@ -82,6 +86,25 @@ final class PlaybookIncludeResolver {
         }
         resolved.included.append(.init(path: path, text: text))
         return (text, localText == nil)
+    }
+
+    /// Returns the files of functions that a file needs, followed by that file. Two files may need each other.
+    private func libraries(
+        _ text: String,
+        at path: String,
+        _ node: YAMLValueWithLocation,
+        _ seen: inout Set<String>
+    ) -> [PlaybookShellLibrary]? {
+        guard let own = functions(text, path, node) else { return nil }
+        var all: [PlaybookShellLibrary] = []
+        for needed in own.neededFiles where seen.insert(Self.folder(of: path) + needed).inserted {
+            let path = Self.folder(of: path) + needed
+            guard let (text, _) = find(path, builtIn: "library/\(needed)", node),
+                let files = libraries(text, at: path, node, &seen)
+            else { return nil }
+            all += files
+        }
+        return all + [own]
     }
 
     private func functions(_ text: String, _ path: String, _ node: YAMLValueWithLocation) -> PlaybookShellLibrary? {

@@ -5,6 +5,14 @@ package struct PlaybookShellLibrary: Codable, Hashable, Sendable {
     package var file: String
     package var text: String
 
+    /// The files of the lines `# evenkeel include=FILE,FILE`. Each is beside this one, or in the built-in `library/`.
+    package var neededFiles: [String] {
+        let directive = "# evenkeel include="
+        return text.split(separator: "\n").filter { $0.hasPrefix(directive) }.flatMap {
+            $0.dropFirst(directive.count).split { $0 == "," || $0.isWhitespace }.map(String.init)
+        }
+    }
+
     /// Scripts receive included shell functions in environment variables with this prefix.
     ///
     /// This keeps the script's size and line numbers unchanged. It also keeps the functions out of the process list.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Names the DaemonSets with a pod that fails already. ``CNIAndCSIReadinessCheck`` reports those of network and storage.
 struct BrokenDaemonCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about workloads whose pods can only move to nodes with a different CPU architecture.
 ///

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports data that is unhealthy already, and databases whose members leave by their Ready condition alone.
 struct DataRecoveryCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Notes the workloads with an `emptyDir` that is not known to hold data. `DataLossCheck` reports those that do.
 struct EmptyDirCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about Jobs that would exceed their backoff limit. Each eviction counts as a failure, and the check adds up the
 /// evictions of all waves.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns if a replacement pod might be scheduled to a node that cannot run the pod's images. There is one warning for
 /// each workload.

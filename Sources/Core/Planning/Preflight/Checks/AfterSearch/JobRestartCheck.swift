@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Adds one note about the Job pods on the drained nodes. The note says that the drains evict these pods, or wait for
 /// them to finish.

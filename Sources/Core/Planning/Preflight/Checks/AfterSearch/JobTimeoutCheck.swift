@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about Jobs that are unsafe to evict when the timeout of `--jobs wait` ends. The eviction would fail the Job,
 /// or be refused.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Names the roles that nodes hold by a Lease, if the holder leaves or the API is away.
 struct LeaseHolderCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns if the next pod could get another image under the same tag. Another version of a database might not read the
 /// data. Without data, only tags without a version are compared.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about services that clients reach at the address of a node. A drain moves pods, but not that address.
 struct NodeIPDependencyCheck: PreflightCheck {

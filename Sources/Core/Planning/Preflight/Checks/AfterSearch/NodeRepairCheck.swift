@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns that another program may delete a machine while its maintenance keeps it not Ready.
 struct NodeRepairCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports pods that fit on no other node, and stay Pending until their own node is back. That is a warning if their
 /// workload is down meanwhile, and otherwise a note.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns that an evicted pod might preempt pods of lower priority, instead of staying Pending as planned.
 struct PreemptionCheck: PreflightCheck {

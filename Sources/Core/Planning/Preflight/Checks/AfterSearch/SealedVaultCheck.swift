@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns once about each Vault or OpenBao workload, because its replacement pods start sealed.
 ///

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports Services that are down while their only pod moves. ``SingleReplicaCheck`` reports workloads of one pod.
 struct ServiceOfOnePodCheck: PreflightCheck {

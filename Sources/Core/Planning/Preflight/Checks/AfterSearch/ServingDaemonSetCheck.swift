@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about DaemonSets that keep copies of data, or that take requests from outside. A drain does not evict their
 /// pods, so they serve until their node goes down.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about pods that share a ReadWriteOnce volume. The scheduler might put such pods on different nodes, although
 /// the volume attaches to only one node.

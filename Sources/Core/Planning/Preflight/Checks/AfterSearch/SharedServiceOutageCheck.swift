@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about the outage of something that other workloads need, and names those that it hits.
 struct SharedServiceOutageCheck: PreflightCheck {
@@ -150,10 +151,6 @@ struct SharedServiceOutageCheck: PreflightCheck {
 }
 
 extension Finding.Rule {
-    /// The rules about something that other workloads need. The widest outage comes first.
-    package static let sharedServiceOutages: [Finding.Rule] = [
-        .dnsOutage, .ingressOutage, .registryOutage, .storageOutage, .fixedAPIServer,
-    ]
 
     fileprivate init(outageOf kind: SharedService.Kind) {
         switch kind {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about an ingress or a load balancer that is bound to a single node. A drain does not move such a service to
 /// another node.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports workloads that are down while their only pod moves.
 struct SingleReplicaCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Explains why the search could not plan a node. Also finds more problems on nodes that an earlier check has blocked.
 struct UndrainableNodeCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports waivers that have expired or are not needed. With a waiver, the user accepts a finding that would block a
 /// drain.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about the virtual machines that an eviction shuts down, or might shut down.
 struct VirtualMachineRestartCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about admission webhooks with `failurePolicy: Fail` that are down during a drain.
 ///

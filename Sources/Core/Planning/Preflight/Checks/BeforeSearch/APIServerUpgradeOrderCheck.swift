@@ -1,3 +1,5 @@
+import PlanModel
+
 /// Blocks the other nodes if an API server node cannot be drained, because API servers must be upgraded first.
 struct APIServerUpgradeOrderCheck: PreflightCheck {
     let context: PreflightContext

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a node with a pod that has no controller, because nothing recreates such a pod.
 struct BarePodCheck: PreflightCheck {

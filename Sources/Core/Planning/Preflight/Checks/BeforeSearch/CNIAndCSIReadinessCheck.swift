@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about nodes whose network or storage agent is not Ready. The scheduler still assigns pods to such nodes.
 struct CNIAndCSIReadinessCheck: PreflightCheck {

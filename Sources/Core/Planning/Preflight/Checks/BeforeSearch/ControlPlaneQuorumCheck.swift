@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a node if etcd would lose its quorum without it, or if it runs the last working API server.
 struct ControlPlaneQuorumCheck: PreflightCheck {

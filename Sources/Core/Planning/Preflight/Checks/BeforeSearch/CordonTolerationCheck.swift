@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports pods that tolerate the taint of a cordoned node.
 ///

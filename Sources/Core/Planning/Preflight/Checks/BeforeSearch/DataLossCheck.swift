@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a node whose drain or removal is known to lose data.
 struct DataLossCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a node with a pod whose PVC or PersistentVolume has been deleted. The eviction would lose the data, so the
 /// user cannot override this finding.

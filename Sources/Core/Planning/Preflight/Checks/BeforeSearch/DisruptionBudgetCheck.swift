@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a node if a PDB allows no eviction of one of its pods. Workloads without a PDB are checked against Evenkeel's
 /// default limit.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports pods with a do-not-evict annotation.
 ///

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns when a control-plane node is removed permanently, but its etcd member stays registered in the etcd cluster.
 struct EtcdMemberRemovalCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports pods whose successors might not get their images. A node is blocked only if it has the last healthy pod of
 /// a workload, and the failure is certain. In the other cases a run lets a pull decide.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a drain that would make a Job fail. An eviction counts as a pod failure, and the Job might have no retries
 /// left.

@@ -1,5 +1,6 @@
 import ClusterModel
 package import KubernetesReleases
+package import PlanModel
 
 /// Reports what the cluster must change for the Kubernetes releases up to the target version. Examples are removed APIs
 /// or flags, and add-ons that are too old.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Finds the blocked nodes that another controller is deleting. Later checks ignore these nodes, because further
 /// findings about them would be useless.

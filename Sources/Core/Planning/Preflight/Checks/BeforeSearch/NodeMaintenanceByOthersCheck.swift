@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports nodes that another controller, run or user has cordoned, is maintaining, or is about to delete.
 struct NodeMaintenanceByOthersCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks the drain of a NotReady node. A plan that removes the node gets only a warning: its pods might never
 /// terminate.

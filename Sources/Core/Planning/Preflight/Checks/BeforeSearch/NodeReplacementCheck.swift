@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks the replacement of a node if the replacement node is missing or cannot take its pods.
 struct NodeReplacementCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Leaves Windows nodes and already upgraded nodes out of the plan. Reports a finding if no node is left.
 struct NodeSelectionCheck: PreflightCheck {

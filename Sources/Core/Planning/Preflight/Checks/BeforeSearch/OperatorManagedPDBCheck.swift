@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports PDBs that allow no eviction now, but that a Kubernetes operator (a controller) relaxes during a drain.
 struct OperatorManagedPDBCheck: PreflightCheck {

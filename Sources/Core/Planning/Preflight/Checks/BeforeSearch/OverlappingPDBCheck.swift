@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a node with a pod that several PDBs select. The API server refuses to evict such a pod.
 struct OverlappingPDBCheck: PreflightCheck {

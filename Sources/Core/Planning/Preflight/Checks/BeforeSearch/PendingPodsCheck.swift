@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns that pods without a node might use the free capacity that the plan needs.
 struct PendingPodsCheck: PreflightCheck {

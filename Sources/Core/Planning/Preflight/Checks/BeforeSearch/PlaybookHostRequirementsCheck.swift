@@ -1,4 +1,5 @@
 package import ClusterModel
+package import PlanModel
 
 /// Adds the findings of the playbook's checks on the nodes' hosts. Blocks the nodes on which the playbook would fail.
 struct PlaybookHostRequirementsCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks a node whose drain would take a quorum, or the last healthy one of several replicas, although no PDB forbids it.
 struct ReplicaMinimumCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// With `--jobs never`, blocks each node that runs a batch pod.
 struct RunningJobCheck: PreflightCheck {

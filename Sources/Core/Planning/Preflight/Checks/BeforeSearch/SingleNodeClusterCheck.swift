@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Blocks the only node of a cluster if its drain would break a PDB, or would stop a webhook that the run needs.
 struct SingleNodeClusterCheck: PreflightCheck {

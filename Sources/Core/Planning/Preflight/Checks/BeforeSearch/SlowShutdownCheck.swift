@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports pods that might take longer to terminate than the drain timeout allows.
 struct SlowShutdownCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports what the snapshot lacks, and which of its objects are inconsistent.
 struct SnapshotCompletenessCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about workloads that have an unhealthy pod and no PDB. Evenkeel still evicts the healthy pods of such a
 /// workload, one at a time.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Warns about pods with an unknown kind of controller, which might not recreate them after an eviction.
 struct UnknownControllerCheck: PreflightCheck {

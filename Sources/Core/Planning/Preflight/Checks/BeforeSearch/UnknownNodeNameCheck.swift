@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports node names from the user that are not in the cluster.
 struct UnknownNodeNameCheck: PreflightCheck {

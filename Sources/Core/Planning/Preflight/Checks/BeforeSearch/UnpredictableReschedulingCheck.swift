@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports pods for which Evenkeel cannot predict where, or whether, their replacement pods will run.
 struct UnpredictableReschedulingCheck: PreflightCheck {

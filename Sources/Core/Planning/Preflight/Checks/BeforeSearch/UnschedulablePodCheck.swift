@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Finds pods that would fit on no other node, even if that node were empty. Such a pod either stays Pending until its
 /// own node is back, or blocks the drain of that node.

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Reports PDBs that select no pod.
 struct UnusedPDBCheck: PreflightCheck {

@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Enforces the version skew policy of Kubernetes: <https://kubernetes.io/releases/version-skew-policy/>.
 ///

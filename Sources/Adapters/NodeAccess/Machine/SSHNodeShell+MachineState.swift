@@ -1,0 +1,115 @@
+package import ClusterModel
+import Config
+package import NodeAPI
+package import Rollout
+import SSH
+import Support
+
+extension SSHNodeShell: MachineInspector {
+    package func recordPodSettings(of job: NodePlaybookSteps) async throws {
+        let script = Self.script("record_pod_settings", "record the settings of pods", job)
+        _ = try await output(of: script.step, on: job.target, script.variables)
+    }
+
+    package func recordMachine(of job: NodePlaybookSteps, node: Node?) async throws -> Bool {
+        let script = Self.script("record_machine", "record the machine", job, node)
+        let (end, tail) = try await executeWithoutLock(script.step, on: job.target, script.variables)
+        let lines = tail.text.split(whereSeparator: \.isNewline)
+        guard let failure = end.failure(limit: script.step.timeout) else { return lines.contains("recorded") }
+        let fix =
+            if case .unknown(_, hasBegun: false) = end {
+                "check that \(job.target.ssh.user) can run commands there, also with sudo"
+            } else {
+                "correct that, check that /var/lib (without root: the home folder) is writable and has room"
+            }
+        throw UserError(
+            "the state of \(job.target.node) cannot be recorded before its steps "
+                + "(\(failure): \(lines.last ?? "no output")): \(fix), then resume"
+        )
+    }
+
+    package func compareMachine(of job: NodePlaybookSteps, node: Node?) async throws -> MachineComparison? {
+        try await compare(with: "compare_machine", job, node)
+    }
+
+    package func compareVersions(of job: NodePlaybookSteps, node: Node?) async throws -> MachineComparison? {
+        try await compare(with: "compare_versions", job, node)
+    }
+
+    private func compare(with call: String, _ job: NodePlaybookSteps, _ node: Node?) async throws -> MachineComparison?
+    {
+        // A machine with a record had systemd. If systemd is gone, the comparison must show that loss.
+        let script = Self.script(call, "compare the machine", job, node, needsSystemd: false)
+        let lines = try await output(of: script.step, on: job.target, script.variables)
+            .split(whereSeparator: \.isNewline).map(String.init)
+        return lines.contains("compared") ? MachineComparison(lines: lines, scripts: job.steps.compactMap(\.run)) : nil
+    }
+
+    package func logInAgain(for job: NodePlaybookSteps) async throws {
+        let step = PlaybookStep(name: "log in again", become: job.needsRoot)
+        let shell = RemoteScriptRenderer.shellCommand(options.sudoMode(for: step, user: job.target.ssh.user))
+        try await replaceConnection(to: job.target) { connection in
+            let answer = try await connection.run(
+                "true",
+                in: shell,
+                purpose: step.name,
+                timeout: Self.shortCommandTimeout
+            )
+            guard answer.exitCode != 0 else { return }
+            let refusal = SSHError.commandRefused(job.target.endpoint)
+            throw UserError(redacted(answer.loginMessage.map { "\(refusal); it says: \($0)" } ?? "\(refusal)"))
+        }
+    }
+
+    package func sandboxImage(of job: NodePlaybookSteps) async throws -> String? {
+        try await lines(of: "runtime_sandbox_image", on: job.target, asRoot: job.needsRoot)
+            .first { $0.hasPrefix("image ") }.map { String($0.trimmingPrefix("image ")) }
+    }
+
+    package func needsRebootAfterUndo(_ job: NodePlaybookSteps) async throws -> Bool {
+        let script = Self.script("check_reboot_after_undo", "check for a reboot", job, needsSystemd: false)
+        return try await output(of: script.step, on: job.target, script.variables)
+            .split(whereSeparator: \.isNewline).contains("reboot")
+    }
+
+    /// Removes the folder of `library/way-back.sh`, unless a later run has taken it.
+    package func removeKeptPackages(of job: NodePlaybookSteps) async throws {
+        let script = MachineScript(
+            "remove the kept packages",
+            "! is_kept_for_this_run || rm -rf \"$kept\"",
+            from: .wayBack,
+            needsSystemd: false,
+            variables: job.variables
+        )
+        _ = try await output(of: script.step, on: job.target, script.variables)
+    }
+
+    package func finishKernelTrial(of job: NodePlaybookSteps) async throws {
+        let script = Self.script("finish_trial", "keep the new kernel", job)
+        _ = try await output(of: script.step, on: job.target, script.variables)
+    }
+
+    private static func script(
+        _ call: String,
+        _ name: String,
+        _ job: NodePlaybookSteps,
+        _ node: Node? = nil,
+        needsSystemd: Bool = true
+    ) -> MachineScript {
+        var variables = job.variables
+        variables["KUBELET_VERSION"] = node?.kubeletVersion?.description ?? ""
+        variables["RUNTIME_VERSION"] = node?.containerRuntime ?? ""
+        return MachineScript(
+            name,
+            call,
+            from: .preflight,
+            become: job.needsRoot,
+            needsSystemd: needsSystemd,
+            variables: variables
+        )
+    }
+}
+
+extension NodePlaybookSteps {
+    fileprivate var needsRoot: Bool { steps.contains { $0.location == .node && ($0.become || $0.reboot) } }
+}

@@ -1,0 +1,68 @@
+package import ClusterModel
+
+extension DataLoss {
+    package var rule: Finding.Rule {
+        switch self {
+        case .emptyDir: .emptyDirectory
+        case .hostPath: .localData
+        case .otherImage: .otherImage
+        }
+    }
+
+    /// The names by which a waiver gives up this data of the pod.
+    package func waiverSubjects(of pod: Pod) -> [String] {
+        pod.waiverSubjects + (rule == .emptyDirectory ? [Waiver.allWorkloads] : [])
+    }
+
+    /// - Parameter waivers: those that have not expired.
+    package func isWaived(for pod: Pod, by waivers: [Waiver]) -> Bool {
+        let subjects = waiverSubjects(of: pod)
+        return waivers.contains { $0.rule == rule && subjects.contains($0.subject) }
+    }
+
+    /// What the eviction does to `owner`, the pod or its workload.
+    package func consequence(for owner: String) -> LocalizableMessage {
+        switch self {
+        case .emptyDir(let path): "\(owner) loses the data in \(path): an eviction deletes that volume"
+        case .hostPath(let path): "\(owner) keeps data in \(path) on its node, and may start on a node without it"
+        case .otherImage(let now, let next): "\(owner) has data of the image \(now), and would open it with \(next)"
+        }
+    }
+}
+
+extension NodeLocalData {
+    /// The name by which a waiver of `local-data` gives up this data.
+    package var waiverSubject: String {
+        switch self {
+        case .claim(let claim, _): "\(claim)"
+        case .releasedVolume(let name): name
+        case .daemonSet(let id): "\(id.namespace)/\(id.name)"
+        }
+    }
+
+    /// What is lost if `node` leaves for good.
+    package func consequence(ofRemoving node: String) -> LocalizableMessage {
+        switch self {
+        case .claim(let claim, let volume):
+            "the data of the claim \(claim) is lost with \(node): its volume \(volume) is on that node only"
+        case .releasedVolume(let name): "the retained data of the PersistentVolume \(name) is lost with \(node)"
+        case .daemonSet(let id): "\(node) goes for good, and takes the copies of data with it that \(id) keeps there"
+        }
+    }
+}
+
+extension Waiver {
+    /// The subject of a waiver of `empty-directory` for every workload.
+    static let allWorkloads = "*"
+
+    /// The waiver that `--delete-emptydir-data` stands for. It lasts 30 days, so that a saved plan can wait for its window.
+    package static func deletingEmptyDirData(from now: Instant) -> Waiver {
+        let day: Int64 = 86_400_000
+        return Waiver(
+            rule: .emptyDirectory,
+            subject: allWorkloads,
+            reason: "--delete-emptydir-data",
+            expires: Instant(milliseconds: (now.milliseconds / day + 31) * day)
+        )
+    }
+}

@@ -1,0 +1,46 @@
+import ClusterModel
+import Orders
+import Reporting
+
+/// Adds staged orders and objectives to a site's status.
+extension RemoteSiteStatus {
+    var presentOrder: StagedOrderProgress? { stagedOrders?.last }
+
+    mutating func addPresentOrder() {
+        guard let order = presentOrder else { return }
+        let lines = (order.reasons.isEmpty ? [order.stateText] : order.reasons).filter { !problems.contains($0) }
+            .map { "\(order.title): \($0)" as LocalizableMessage }
+        if order.needsPerson { problems += lines }
+        if order.state == .ready { waiting += lines }
+        if order.state == .cancelled { notes += lines }
+    }
+
+    /// The objectives in the present month. A report without facts has only the last 30 days.
+    var objectives: [SiteFacts.Objective] {
+        facts?.objectives
+            ?? (availability?.objectives ?? []).map {
+                SiteFacts.Objective(target: $0.target, availability: $0.availability, met: $0.isMet)
+            }
+    }
+
+    mutating func addObjectives() {
+        let recent = (availability?.objectives ?? []).filter { $0.isMet == false }.map {
+            ($0.availability, $0.target)
+        }
+        let missed = objectives.filter { $0.met == false }.map { ($0.availability, $0.target) }
+        for (availability, target) in missed.isEmpty ? recent : missed {
+            let (actual, target) = (ReportNumberFormatter.percent(availability), ReportNumberFormatter.percent(target))
+            problems.append("workloads were available for \(actual) of the time, and the objective is \(target)")
+        }
+        let unknown = objectives.filter { $0.met == nil }
+        if facts == nil, !unknown.isEmpty {
+            problems.append("an objective has no data: renew the agent, or run `evenkeel watch` there")
+        } else if facts?.isMeasuring == false, !objectives.isEmpty {
+            problems.append("nothing measures its objectives: run the agent as a service, without --once")
+        } else if unknown.contains(where: { !$0.hasData }) {
+            problems.append("an objective has no data: check that its workloads exist")
+        } else if !unknown.isEmpty {
+            waiting.append("it measures now, but has too little data to judge this month")
+        }
+    }
+}
