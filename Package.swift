@@ -126,8 +126,8 @@ let package = Package(
         module("Infrastructure/Support", ["ClusterModel", logging, yams]),
         module("Infrastructure/BuiltInPlaybooks", ["CEmbeddedFiles"]),
         module("Infrastructure/Config", ["BuiltInPlaybooks", "ClusterModel", "Support", yams]),
-        module("Infrastructure/LibCrypto", ["CLibCrypto"]),
-        module("Infrastructure/HTTP", ["CLibCurl", logging, systemPackage]),
+        module("Infrastructure/LibCrypto", ["CLibCrypto", "CLibCryptoInit"]),
+        module("Infrastructure/HTTP", ["CLibCryptoInit", "CLibCurl", logging, systemPackage]),
         module(
             "Infrastructure/SSH",
             ["CLibSSH2", "CUnixSockets", "ClusterModel", "LibCrypto", deque, logging, nioCore, nioPosix]
