@@ -23,6 +23,24 @@ package enum ControlNodes {
             .compactMap(cluster.node).filter { $0.ready && !$0.isWindows && !$0.isVirtual }
     }
 
+    /// Like ``nodesInService(except:in:)``, but the first node changes after each ten nodes of the plan. MySQL blocks an
+    /// address after 100 connections without a login, so no node may make the control tests for a whole run.
+    package static func controls(for name: String, in run: RunView) -> [Node] {
+        var nodes = nodesInService(except: name, in: run)
+        let planned = run.spec.waves.flatMap(\.nodes)
+        let inService = Set(nodes.map(\.name))
+        let untouched = planned.filter {
+            inService.contains($0) && run.nodes[$0]?.isUntouched == true && !run.isBackInService($0)
+        }
+        // The earlier half might be drained during the test.
+        let late = Array(untouched.reversed().prefix((untouched.count + 1) / 2))
+        guard !late.isEmpty, let position = planned.firstIndex(of: name),
+            let index = nodes.firstIndex(where: { $0.name == late[position / 10 % late.count] })
+        else { return nodes }
+        nodes.insert(nodes.remove(at: index), at: 0)
+        return nodes
+    }
+
     /// The nodes that can open connections now, those without maintenance first.
     package static func sources(except node: String?, in run: RunView) -> [Node] {
         let all = (run.recorded.baseline?.sources ?? []).compactMap { run.cluster?.node($0) }

@@ -32,7 +32,7 @@ actor PeerFinder: RunPart {
             ControlNodes.nodesInService(except: name, in: run), cluster.snapshot.controlPlane.members
         )
         let clients = Set(inUse.ports.flatMap(\.clients).compactMap { around.nodesByAddress[$0] })
-        let peers = await peers(of: name, connections)
+        let peers = await testingNodes(among: others, limit: Self.maxPeers, connections)
         around.peers = peers.map(\.name)
         async let destinations = destinationsOfPods(on: peers, thatCanMoveTo: name, connections)
         let clientNodes = await testingNodes(among: others.filter { clients.contains($0.name) }, limit: 3, connections)
@@ -70,15 +70,12 @@ actor PeerFinder: RunPart {
     }
 
     func pathSources(for node: Node, _ connections: ConnectionChecker) async -> PathSources {
-        let peers = await peers(of: node.name, connections)
+        let controls = ControlNodes.controls(for: node.name, in: run)
+        let peers = await testingNodes(among: controls, limit: Self.maxPeers, connections)
         let others = Dictionary(
             uniqueKeysWithValues: ControlNodes.nodesInService(except: node.name, in: run).map { ($0.name, $0) }
         )
         return PathSources(node: node, others: others, peers: peers)
-    }
-
-    private func peers(of name: String, _ connections: ConnectionChecker) async -> [Node] {
-        await testingNodes(among: ControlNodes.nodesInService(except: name, in: run), limit: Self.maxPeers, connections)
     }
 
     private func testingNodes(among nodes: [Node], limit: Int, _ connections: ConnectionChecker) async -> [Node] {
