@@ -33,6 +33,7 @@ struct Benchmark: Sendable {
         Benchmark(name: "campaign-length", usage: "campaign-length [SNAPSHOT --out N|N% [--seeds N]]") {
             try await benchmarkRunDuration(arguments: $0)
         },
+        Benchmark(name: "facts", usage: "facts [NODES]") { try await benchmarkFacts(arguments: $0) },
         Benchmark(name: "long-run", usage: "long-run [NODES PODS OUT]") { try await benchmarkLongRun(arguments: $0) },
         Benchmark(name: "planning", usage: "planning [SNAPSHOT [--out N,…]]") { try benchmarkPlanning(arguments: $0) },
         Benchmark(name: "preflight", usage: "preflight [NODES [SECONDS]]") {

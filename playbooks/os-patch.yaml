@@ -19,6 +19,15 @@ requires:
 include: [library/way-back.sh]
 
 inputs:
+  SECURITY_ONLY:
+    description: yes installs only security updates
+    default: "no"
+  ONLY_PACKAGES:
+    description: update only these packages and what they need; names or patterns, such as openssl,libssl*
+  EXCLUDE_PACKAGES:
+    description: leave these packages as they are; names or patterns, such as linux-*
+  ADVISORIES:
+    description: with dnf or zypper, install only the fixes for these advisories or CVEs, such as CVE-2024-6387
   LOCK_WAIT:
     description: how many seconds to wait if another package manager is active
     default: "120"

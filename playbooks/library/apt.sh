@@ -193,11 +193,13 @@ deb_check_space() (
   ' /proc/self/mounts "$scratch/contents" | while read -r point mib; do check_free_space "$point" "$mib"; done
 )
 
-# apt-get with the settings that apt_use_files or apt_use_copy have written.
+# apt-get with the settings that apt_use_files or apt_use_copy have written. Ubuntu chooses the machines for a phased
+# update by their machine ID, so equal machines would get different lists. All wait until the phasing has ended.
 apt_get() {
   touch "$scratch/apt.conf"
   [ ! -e "$scratch/preferences" ] || set -- --option Dir::Etc::Preferences="$scratch/preferences" "$@"
-  LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get --config-file "$scratch/apt.conf" --yes --quiet "$@"
+  LC_ALL=C DEBIAN_FRONTEND=noninteractive apt-get --config-file "$scratch/apt.conf" --yes --quiet \
+    --option APT::Get::Never-Include-Phased-Updates=true "$@"
 }
 
 # Even a dry run of apt writes a log.
@@ -227,6 +229,7 @@ apt_request() (
   shift 2
   case $action in
   upgrade) "$command" upgrade --with-new-pkgs "$@" ;;
+  update) "$command" install --only-upgrade --no-remove --option APT::Get::Upgrade-By-Source-Package=false "$@" ;;
   install) "$command" install --allow-change-held-packages ${downgrades:+--allow-downgrades} "$@" ;;
   esac
 )
@@ -264,7 +267,7 @@ apt_refresh() {
 
 # The first pin of a version counts, and apt reads this file before the others. The machine's own pins still apply.
 apt_hide() {
-  awk '{ printf "Package: %s:any\nPin: version %s\nPin-Priority: -1\n\n", $1, $2 }' "$scratch/hidden" >"$scratch/preferences"
+  hidden_versions | awk '{ printf "Package: %s:any\nPin: version %s\nPin-Priority: -1\n\n", $1, $2 }' >"$scratch/preferences"
   own=$(apt-config shell file Dir::Etc::Preferences/f | cut -d "'" -f 2)
   [ ! -f "$own" ] || cat "$own" >>"$scratch/preferences"
 }
@@ -285,18 +288,57 @@ apt_archives() {
   apt_request apt_dry "$@" --print-uris --option Dir::Cache::Archives="$scratch/empty" 2>/dev/null | grep "^'"
 }
 
-# apt also keeps back Ubuntu's phased updates. These install when requested by name, so only a kernel is reported.
+# Prints `NAME other` for each package with an update, `NAME security` if a security suite has one, and
+# `NAME after-security VERSION` for each version of another suite that is newer than that. apt lists the newest first.
+apt_upgradable() {
+  touch "$scratch/apt.conf"
+  [ -e "$scratch/upgradable" ] || LC_ALL=C apt --config-file "$scratch/apt.conf" list --upgradable --all-versions \
+    >"$scratch/upgradable" 2>"$scratch/output" || { rm "$scratch/upgradable"; apt_reason <"$scratch/output" >&2; return 100; }
+  awk -F '[/ ]' '!NF { count = is_past = 0 }
+    NF < 4 || is_past { next }
+    /\[(installed|residual)/ { is_past = 1; next }
+    !count { print $1, "other" }
+    $2 ~ /-security(,|$)/ { is_past = 1; print $1, "security"; for (i = 0; i < count; i++) print $1, "after-security", newer[i] }
+    { newer[count++] = $3 }' "$scratch/upgradable"
+}
+
+apt_pending() {
+  apt_upgradable >"$scratch/lines" || return
+  deb_holds | awk -v kind="${1:-other}" 'FILENAME == "-" { held[$1]; next } $2 == kind && !($1 in held) { print $1 }' \
+    - "$scratch/lines" | sort -u
+}
+
+# Prints the Release file of each source, or fails if apt has not fetched the packages of one.
+apt_release_files() {
+  touch "$scratch/apt.conf"
+  # shellcheck disable=SC2016  # apt fills in this field.
+  apt-get --config-file "$scratch/apt.conf" indextargets --no-release-info --format '$(FILENAME) $(METAKEY)' 'Created-By: Packages' |
+    while read -r file key; do echo "${file%"$(echo "$key" | tr / _)"*}"; done | sort -u | while read -r start; do
+    find "${start}InRelease" "${start}Release" "$start"*Packages* 2>/dev/null | head -n 1 | grep . || exit
+  done
+}
+
+apt_knows_security() { apt_release_files | xargs -r grep -lE '^Suite: .*-security$' | grep -q .; }
+
+apt_refreshed() { apt_release_files >"$scratch/lines" && xargs -r stat -c %Z <"$scratch/lines" | sort -n | head -n 1; }
+
+# An update that only waits for the end of its phasing is not stuck.
 apt_stuck() (
-  held=$(deb_holds)
-  for name in $(apt_dry --simulate --with-new-pkgs upgrade | sed -n '/kept back:$/,/^[^ ]/s/^  //p'); do
-    if echo "$held" | grep -qxF "${name%:*}"; then continue; fi
-    apt_dry --simulate --ignore-hold --allow-change-held-packages install "$name" 2>&1 | apt_reason |
-      grep -v '^E:' || case $name in linux-image-*)
-      apt_dry --simulate --no-install-recommends --with-new-pkgs upgrade | sed -n \
-        "s/^Inst $name .*/apt keeps $name back, because the source lacks packages that it recommends/p" | grep . ||
-        echo "$held" | grep -q '^linux-' || echo "apt keeps $name back"
-      ;;
-    esac
+  deb_holds >"$scratch/holds"
+  simulate() { apt_dry --simulate --option APT::Get::Always-Include-Phased-Updates=true "$@"; }
+  for name in $(simulate --with-new-pkgs upgrade | sed -n '/kept back:$/,/^[^ ]/s/^  //p'); do
+    if grep -qxF "${name%:*}" "$scratch/holds" || ! is_selected "${name%:*}"; then continue; fi
+    simulate --ignore-hold --allow-change-held-packages install "$name" >"$scratch/output" 2>&1 || :
+    if apt_reason <"$scratch/output" | grep -v '^E:'; then continue; fi
+    if sed -En 's/^(Inst|Remv) ([^ :]*).*/\2/p' "$scratch/output" | grep -qxFf "$scratch/holds"; then continue; fi
+    removed=$(sed -n 's/^Remv \([^ :]*\).*/\1/p' "$scratch/output" | as_one_line)
+    if [ -n "$removed" ]; then
+      echo "apt keeps $name back, because it would have to remove $removed"
+    elif simulate --no-install-recommends --with-new-pkgs upgrade | grep -q "^Inst $name "; then
+      echo "apt keeps $name back, because the source lacks packages that it recommends"
+    elif [ "${name#linux-}" = "$name" ] || ! grep -q '^linux-' "$scratch/holds"; then
+      echo "apt keeps $name back"
+    fi
   done
 )
 

@@ -193,7 +193,9 @@ runtime_sandbox_image() {
   settings=$(containerd_settings_file)
   # shellcheck disable=SC2086  # The tool can have two words.
   {
-    case $tool in *crictl) $tool info ;; esac
-    if [ -S /run/crio/crio.sock ]; then crio config; else containerd ${settings:+--config "$settings"} config dump; fi
+    case $tool in *crictl) $tool info || : ;; esac
+    # containerd 2 does not tell the image to crictl. k3s, RKE2 and k0s have their own containerd, which is not on the path.
+    cat /var/lib/rancher/*/agent/etc/containerd/config.toml /run/k0s/containerd-cri.toml || :
+    if [ -S /run/crio/crio.sock ]; then crio config; else containerd ${settings:+--config "$settings"} config dump || :; fi
   } 2>/dev/null | sed -En "s/^[ \"#]*(sandboxImage\":|(sandbox_image|sandbox|pause_image) =) [\"']([^\"']+).*/image \3/p" | head -n 1
 }

@@ -8,12 +8,18 @@
 #    MANAGER_use_copy           switches to a copy of the package lists, so that the machine does not change
 #    MANAGER_refresh            updates the package lists, and fails if a source is unreachable
 #    MANAGER_simulate REQUEST   prints lines `install NAME VERSION`, `remove NAME`, `replace NAME` and `download MIB`
-#    MANAGER_hide               makes this script ignore the versions in $scratch/hidden: `NAME VERSION [unplanned]`
+#    MANAGER_hide               makes this script ignore the versions of hidden_versions
+#    MANAGER_pending [ID...]    prints the installed packages that have an update and no hold; with IDs, only those that
+#                               fix these advisories or CVEs, or any vulnerability for the ID `security`
+#    MANAGER_knows_security     succeeds if a source marks its security updates
+#    MANAGER_advisories         prints the IDs of all advisories and CVEs of the sources; apt has none
+#    MANAGER_refreshed          prints when the oldest package list was refreshed, in Unix time; nothing if one is missing
 #    MANAGER_stuck              prints why updates cannot be installed, unless a hold is the reason
 #    MANAGER_rehearse REQUEST   downloads the packages, and fails if their files conflict
 #    MANAGER_apply REQUEST      installs the packages
 #
-# A REQUEST is `upgrade`, or `install` with files or packages. A function that fails writes the reason to stderr.
+# A REQUEST is `upgrade`, `update` with installed packages, or `install` with files or packages. A function that fails
+# writes the reason to stderr.
 
 # Prints apt, dnf or zypper. If apt is installed too, dnf or zypper counts only if the RPM database has packages.
 package_manager() (
@@ -42,6 +48,22 @@ open_package_manager() {
   format=$(package_format)
   scratch=$(new_temporary_folder) || exit 2
   at_exit "rm -rf '$scratch'"
+}
+
+# Prints `NAME VERSION [unplanned]`. With the last word, NAME may be a pattern, and no version of it is wanted.
+hidden_versions() { cat "$scratch/unselected" "$scratch/hidden" 2>/dev/null || :; }
+
+# True unless select_updates has left the package out.
+is_selected() { [ ! -e "$scratch/wanted" ] || grep -qxF "$1" "$scratch/wanted"; }
+
+# with_updates COMMAND [OPTION]: calls it with the request for the selected updates, unless none is selected.
+# shellcheck disable=SC2046,SC2086  # Each name is one argument.
+with_updates() {
+  if [ ! -e "$scratch/selected" ]; then
+    "$1" upgrade ${2:-} ${new_kernels:-}
+  elif [ -s "$scratch/selected" ]; then
+    "$1" update ${2:-} $(cat "$scratch/selected")
+  fi
 }
 
 # package_file_name NAME VERSION: prints the usual name of the file. A star stands for the package's revision.
@@ -280,6 +302,10 @@ check_room_for_kernel() (
 report_refusal() (
   reason=$(as_one_line <"$scratch/reason")
   case $(tr '[:upper:]' '[:lower:]' <"$scratch/reason") in
+  "invalid selection: "*)
+    report_problem selection-invalid "${reason#*: }" "correct the inputs, or select the packages in another way"
+    exit
+    ;;
   *"conflicts with file"* | *"conflicts between"* | *"file conflict"*)
     set -- file-conflict "remove the package that has the file now, or bring a version without this conflict" ;;
   *no_pubkey* | *"not signed"* | *unsigned* | *signature* | *"gpg "* | *"public key"*)
@@ -295,6 +321,8 @@ report_refusal() (
     set -- package-dependencies "bring the packages that it needs too, in versions that fit" ;;
   *"was not found"* | *"unable to locate"* | *"no match for"* | *"not found in package names"* | *"no provider of"*)
     set -- package-not-offered "name a package and a version that the sources have" ;;
+  *"held packages were changed"* | *" is locked or excluded "*)
+    set -- package-held "release the hold, or do not name the package" ;;
   *downgraded*) set -- package-downgrade "bring a version that is not older than the installed one" ;;
   *) set -- package-manager-refuses "correct this, and try the installation by hand on one machine" ;;
   esac

@@ -78,7 +78,9 @@ import bz2, gzip, hashlib, lzma, os, stat, struct, sys
 from typing import Iterator, List, Tuple
 
 SIZES, MODES, DIGESTS, LINKS, FLAGS, INODES, FOLDER_INDEXES, NAMES, FOLDERS = 1028, 1030, 1035, 1036, 1037, 1096, 1116, 1117, 1118
-COMPRESSOR, FILE_DIGEST_ALGORITHM, PAYLOAD_DIGEST, PLAIN_PAYLOAD_DIGEST = 1125, 5011, 5092, 5097
+COMPRESSOR, LONG_SIZES, FILE_DIGEST_ALGORITHM, PAYLOAD_SIZE, PLAIN_PAYLOAD_SIZE = 1125, 5008, 5011, 5112, 5113
+# The tags of the digests of the compressed payload, and of the plain one. Only rpm 6 has the last two.
+PAYLOAD_DIGESTS = {"sha256": (5092, 5097), "sha512": (5121, 5122), "sha3_256": (5123, 5124)}
 IS_CONFIG, IS_GHOST, MAGIC = 1, 64, b"\x8e\xad\xe8\x01\0\0\0\0"
 header = bytearray.fromhex(open(sys.argv[1]).read())
 count = struct.unpack_from(">I", header)[0]
@@ -119,6 +121,7 @@ def payload() -> Iterator[bytes]:
                 content += b"\n"
             put(DIGESTS, digest_at, hashlib.new(algorithm, content).hexdigest().encode()[: len(digest)])
             put(SIZES, 4 * index, struct.pack(">I", len(content)))
+            put(LONG_SIZES, 8 * index, struct.pack(">Q", len(content)))
         yield cpio(b"." + path, index + 1, mode, content)
     yield cpio(b"TRAILER!!!", 0, 0, b"")
 
@@ -135,18 +138,23 @@ compress = {b"xz": lambda f: lzma.open(f, "wb", preset=0), b"gzip": lambda f: gz
 put(COMPRESSOR, 0, compressor)
 lead = struct.pack(">4sBBhh66shh16s", b"\xed\xab\xee\xdb", 3, 0, 0, 1, b"", 1, 5, b"")
 start = len(lead + signature() + MAGIC + header)
-plain, packed = hashlib.sha256(), hashlib.sha256()
+digests = {tags: (hashlib.new(name), hashlib.new(name)) for name, tags in PAYLOAD_DIGESTS.items() if tags[0] in entries}
 with open(sys.argv[2], "w+b") as file:
     file.seek(start)
     with compress[compressor](file) as stream:
         for part in payload():
-            plain.update(part)
+            for _, plain in digests.values():
+                plain.update(part)
             stream.write(part)
+        put(PLAIN_PAYLOAD_SIZE, 0, struct.pack(">Q", stream.tell()))
+    put(PAYLOAD_SIZE, 0, struct.pack(">Q", file.tell() - start))
     file.seek(start)
     for part in iter(lambda: file.read(1 << 20), b""):
-        packed.update(part)
-    put(PAYLOAD_DIGEST, 0, packed.hexdigest().encode())
-    put(PLAIN_PAYLOAD_DIGEST, 0, plain.hexdigest().encode())
+        for packed, _ in digests.values():
+            packed.update(part)
+    for tags, pair in digests.items():
+        for tag, digest in zip(tags, pair):
+            put(tag, 0, digest.hexdigest().encode())
     file.seek(0)
     file.write(lead + signature() + MAGIC + header)
 END

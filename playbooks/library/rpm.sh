@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2030,SC2031  # Variables that a subshell sets are meant to stay in it.
 # evenkeel include=files.sh,packages.sh
 # Support for .rpm files, dnf 4, dnf 5 and zypper. packages.sh documents and calls these functions.
 
@@ -65,7 +65,7 @@ rpm_make_repository() (
   mkdir -p "$scratch/folder/repodata" "$scratch/repositories"
   query='<name>%{NAME}</name><arch>%{ARCH}</arch><version epoch="%{EPOCHNUM}" ver="%{VERSION}" rel="%{RELEASE}"/>\n'
   query=$query'<format>\nvendor\t%|VENDOR?{%{VENDOR}}|\n'
-  for kind in provide require conflict obsolete; do
+  for kind in provide require conflict obsolete recommend supplement; do
     entry="entry\t%{${kind}name}\t%{${kind}flags:depflags}\t%{${kind}version}\n"
     query="$query<rpm:${kind}s>\n[$entry]</rpm:${kind}s>\n"
   done
@@ -112,6 +112,7 @@ rpm_lines_as_xml() {
 # Runs dnf with the options that dnf_use_files or dnf_use_copy have set. An unreachable source is an error, unless its
 # own settings allow that. Metadata does not expire, so a step installs what `prepare` has downloaded and tested.
 dnf_call() (
+  if [ "$1" = update ]; then shift && set -- upgrade "$@"; fi
   [ ! -s "$scratch/excludes" ] || set -- "$@" --exclude="$(cat "$scratch/excludes")"
   if [ "$1" = install ]; then
     # Many repositories exclude the packages of Kubernetes, or a version lock holds them.
@@ -141,9 +142,7 @@ dnf_use_files() {
 }
 
 dnf_use_copy() {
-  for cache in /var/cache/libdnf5 /var/cache/dnf; do
-    if [ -d $cache ]; then cp -a $cache "$scratch/cache" 2>/dev/null || :; break; fi
-  done
+  cp -a "$(dnf_cache)" "$scratch/cache" 2>/dev/null || :
   rm -f "$scratch"/cache/*_lock.pid
   dnf_use_own_cache
 }
@@ -167,7 +166,43 @@ dnf_refresh() (
 dnf_dry() { dnf_call "$@" --setopt=logdir="$scratch/log"; }
 
 # A source of Red Hat has many versions of a package, so one that is not planned at all is excluded by its name.
-dnf_hide() { awk '{ print $3 ? $1 : $1 "-" $2 }' "$scratch/hidden" | paste -s -d , - | tr -d '\n' >"$scratch/excludes"; }
+dnf_hide() { hidden_versions | awk '{ print $3 ? $1 : $1 "-" $2 }' | paste -s -d , - | tr -d '\n' >"$scratch/excludes"; }
+
+# dnf 5 refuses an ID that it does not know. The exit code 100 means that there are updates.
+dnf_pending() (
+  [ $# = 0 ] || [ "$*" = security ] || { echo security && dnf_advisories; } >"$scratch/known"
+  filters=
+  for id; do
+    [ "$id" = security ] || grep -qxF "$id" "$scratch/known" || continue
+    case $id in
+    security) filters="$filters --security" ;;
+    CVE-*) filters="$filters --cves=$id" ;;
+    *) filters="$filters --advisories=$id" ;;
+    esac
+  done
+  [ $# = 0 ] || [ -n "$filters" ] || exit 0
+  # shellcheck disable=SC2086  # Each filter is one argument.
+  dnf_dry check-update --quiet $filters >"$scratch/output" 2>&1 || [ $? = 100 ] || { dnf_reason >&2; exit 2; }
+  rpm_installed_names | awk 'FILENAME == "-" { installed[$1]; next } sub(/\.[^.]*$/, "", $1) && $1 in installed { print $1 }' \
+    - "$scratch/output" | sort -u
+)
+
+# dnf lists only the advisories of installed packages. dnf 5 prints a heading, and dnf 4 marks installed ones with `i`.
+dnf_advisories() {
+  { dnf_dry updateinfo list --all --quiet && dnf_dry updateinfo list --all --quiet --with-cve; } 2>/dev/null |
+    awk 'NF > 2 && $1 != "Name" && $1 != "CVE" { print $1 == "i" ? $2 : $1 }' | sort -u
+}
+
+dnf_knows_security() { dnf_dry updateinfo list --all --quiet 2>/dev/null | grep -q '[0-9]'; }
+
+dnf_cache() { case $(readlink -f "$(command -v dnf)") in *dnf5) echo /var/cache/libdnf5 ;; *) echo /var/cache/dnf ;; esac; }
+
+dnf_refreshed() {
+  cache=$(dnf_cache)
+  dnf_dry repolist --quiet 2>/dev/null | awk 'NR > 1 { print $1 }' | while read -r id; do
+    stat -c %Y "$cache/$id"-????????????????/repodata/*primary* 2>/dev/null | sort -n | tail -n 1 | grep . || echo 0
+  done | sort -n | sed -n '1{/^0$/!p}'
+}
 
 # With --assumeno, dnf exits with an error even if the transaction is valid. Its table wraps after a long package name.
 dnf_simulate() {
@@ -186,7 +221,7 @@ dnf_simulate() {
 }
 
 dnf_stuck() {
-  dnf_simulate upgrade --best >/dev/null 2>&1 || grep -Eq 'filtered out|excluded' "$scratch/output" || dnf_reason
+  with_updates dnf_simulate --best >/dev/null 2>&1 || grep -Eq 'filtered out|excluded' "$scratch/output" || dnf_reason
 }
 
 # A check must not import a repository's key. So this confirms only dnf's first prompt. If dnf then asks to import a
@@ -212,7 +247,7 @@ dnf_apply() { dnf_call "$@" --assumeyes; }
 # shellcheck disable=SC2086  # A variable may have several options.
 zypper_call() (
   case $1 in
-  upgrade)
+  upgrade | update)
     shift && set -- update --auto-agree-with-licenses ${zypper_mode:-} "$@"
     [ ! -e "$scratch/locks" ] || zypper_use_setting "locksfile.path = $scratch/locks"
     ;;
@@ -235,8 +270,8 @@ zypper_use_setting() {
 zypper_hide() {
   {
     cat /etc/zypp/locks 2>/dev/null || :
-    awk '{ printf "\ntype: package\nmatch_type: exact\ncase_sensitive: on\nsolvable_name: %s\n", $1 }
-      !$3 { print "version: == " $2 }' "$scratch/hidden"
+    hidden_versions | awk '{ printf "\ntype: package\nmatch_type: glob\ncase_sensitive: on\nsolvable_name: %s\n", $1 }
+      !$3 { print "version: == " $2 }'
   } >"$scratch/locks"
 }
 
@@ -277,10 +312,49 @@ zypper_simulate() (
     changes && /^<solvable .*"package"/ { print "install", value("name"), value("edition") }' "$scratch/output"
 )
 
+# zypper_list COMMAND...: writes the answer to $scratch/output, with one XML tag in each line.
+zypper_list() (
+  export ZYPP_LOGFILE=/dev/null
+  zypper_options="${zypper_options:-} --xmlout"
+  zypper_call "$@" >"$scratch/output" 2>&1 || { zypper_reason >&2; exit 2; }
+  sed -i 's/></>\n</g' "$scratch/output"
+)
+
+# Prints `PATCH STATUS ID` for each ID that selects a patch: its name, its CVEs and its category.
+zypper_patches() {
+  zypper_list list-patches --all || return
+  awk 'function value(key, text) { text = $0; sub(".* " key "=\"", "", text); sub(/".*/, "", text); return text }
+    /<update .*kind="patch"/ { patch = value("name") " " value("status"); print patch, value("name"); print patch, value("category") }
+    /<issue type="cve"/ { print patch, value("id") }' "$scratch/output"
+}
+
+zypper_advisories() { zypper_patches | cut -d ' ' -f 3; }
+
+zypper_knows_security() { zypper_patches | grep -q .; }
+
+zypper_pending() (
+  zypper_list list-updates || exit
+  sed -n '/<update .*kind="package"/s/.* name="\([^"]*\)".*/\1/p' "$scratch/output" | sort -u >"$scratch/upgradable"
+  [ $# != 0 ] || exec cat "$scratch/upgradable"
+  zypper_patches >"$scratch/lines" || exit
+  patches=$(awk -v ids=" $* " '$2 == "needed" && index(ids, " " $3 " ") { print "patch:" $1 }' "$scratch/lines")
+  [ -n "$patches" ] || exit 0
+  # shellcheck disable=SC2086  # Each patch is one argument.
+  zypper_simulate install $patches >"$scratch/lines" || exit
+  cut -d ' ' -f 2 "$scratch/lines" | sort -u | comm -12 "$scratch/upgradable" -
+)
+
+zypper_refreshed() {
+  zypper_list repos || return
+  sed -n '/ enabled="1"/s/.*<repo alias="\([^"]*\)".*/\1/p' "$scratch/output" | while read -r id; do
+    stat -c %Y "/var/cache/zypp/raw/$id/repodata/repomd.xml" 2>/dev/null || echo 0
+  done | sort -n | sed -n '1{/^0$/!p}'
+}
+
 # zypper also keeps back updates from another vendor. That is normal, so only missing dependencies are reported.
 zypper_stuck() (
   zypper_dry list-updates --all | awk -F ' *[|] *' '$1 == "v" { print $3 "=" $5 }' | while read -r package; do
-    if ! grep -qxF "install ${package%%=*} ${package#*=}" "$scratch/changes"; then
+    if is_selected "${package%%=*}" && ! grep -qxF "install ${package%%=*} ${package#*=}" "$scratch/changes"; then
       zypper_dry install "$package" 2>&1 | grep 'Problem: .*nothing provides' | head -n 1
     fi
   done

@@ -1,11 +1,12 @@
 # shellcheck shell=sh
-# evenkeel include=packages.sh,reboot.sh,runtimes.sh
+# evenkeel include=packages.sh,reboot.sh,runtimes.sh,selection.sh
 # Updates of the operating system, from the machine's package sources or from a folder.
 #
 # A script first chooses where the updates come from, with one of the functions `updates_from_…`.
 #
 # Evenkeel limits the updates with $EVENKEEL_UPDATES. With `exact`, the machine gets the planned versions and no others.
 # With `preferred`, it gets the planned version of a package if it can, and the newest one of all other packages.
+# `tested` is like `preferred`, but leaves all other packages as they are.
 
 # Uses the machine's current package lists. fetch_updates refreshes them.
 updates_from_sources() { open_package_manager; }
@@ -29,6 +30,7 @@ updates_from_folder() {
     exit 2
   fi
   "${manager}_use_files"
+  # shellcheck disable=SC2034  # with_updates reads it.
   if [ "$manager" = apt ]; then new_kernels=$(newer_kernel_packages); fi
 }
 
@@ -48,9 +50,10 @@ newer_kernel_packages() (
   done
 )
 
-# with_updates COMMAND: calls it with the request for all updates.
-# shellcheck disable=SC2086  # Each name is one argument.
-with_updates() { "$1" upgrade ${new_kernels:-}; }
+# The files that a run has kept are the result of the selection.
+has_selection() {
+  [ ! -e "$scratch/offered" ] && [ "${SECURITY_ONLY:-no}${ONLY_PACKAGES:-}${EXCLUDE_PACKAGES:-}${ADVISORIES:-}" != no ]
+}
 
 # Prints lines `NAME VERSION OLD-VERSION`. A variable has a maximum size, so the list comes in parts.
 planned_updates() (
@@ -67,24 +70,29 @@ planned_files() {
 # Hides the versions that the plan does not allow from all later calls, and writes what is left to $scratch/changes.
 choose_updates() {
   planned_updates >"$scratch/planned"
-  hide_unplanned_versions || return
-  [ "${EVENKEEL_UPDATES:-}" = preferred ] && [ -s "$scratch/hidden" ] || return 0
+  : >"$scratch/changes"
+  rm -f "$scratch/hidden" "$scratch/preferences" "$scratch/excludes" "$scratch/locks"
+  if has_selection; then select_updates || return; fi
+  hide_unplanned_versions "${EVENKEEL_UPDATES:-preferred}" || return
+  [ "${EVENKEEL_UPDATES:-}" != exact ] && [ -s "$scratch/hidden" ] || return 0
   # If the source lacks the preferred version, the plan must show the one that it has.
   { "${format}_packages"; sed -n 's/^install //p' "$scratch/changes"; } >"$scratch/available"
   planned_updates | awk 'FILENAME != "-" { available[$1, $2]; next } ($1, $2) in available' "$scratch/available" - >"$scratch/planned"
-  hide_unplanned_versions
+  if awk 'FILENAME ~ /planned$/ { met[$1]; next } !$3 && !($1 in met)' "$scratch/planned" "$scratch/hidden" | grep -q .; then
+    hide_unplanned_versions preferred
+  fi
 }
 
-# Hiding a version can bring up an older one, so this repeats the dry run.
+# hide_unplanned_versions LIMIT: hiding a version can bring up an older one, so this repeats the dry run.
 hide_unplanned_versions() {
   : >"$scratch/hidden"
-  rm -f "$scratch/preferences" "$scratch/excludes" "$scratch/locks"
+  "${manager}_hide"
   for _ in $(seq 50); do
     with_updates "${manager}_simulate" >"$scratch/changes" || return
-    awk -v limit="${EVENKEEL_UPDATES:-}" 'FILENAME ~ /planned$/ { names[$1]; planned[$1, $2]; next }
+    awk -v limit="$1" 'FILENAME ~ /planned$/ { names[$1]; planned[$1, $2]; next }
       $1 != "install" || ($2, $3) in planned { next }
       $2 in names { print $2, $3; next }
-      limit == "exact" { print $2, $3, "unplanned" }' "$scratch/planned" "$scratch/changes" >"$scratch/others"
+      limit != "preferred" { print $2, $3, "unplanned" }' "$scratch/planned" "$scratch/changes" >"$scratch/others"
     [ -s "$scratch/others" ] || return 0
     ! grep -qxFf "$scratch/others" "$scratch/hidden" || break
     cat "$scratch/others" >>"$scratch/hidden"
@@ -105,7 +113,7 @@ missing_updates() {
   [ "${EVENKEEL_UPDATES:-}" = exact ] || return 0
   "${format}_packages" | sort -V | awk 'FILENAME == "-" { newest[$1] = $2; next }
     FILENAME ~ /changes$/ { comes[$2, $3]; next }
-    newest[$1] "" == $3 "" && !(($1, $2) in comes)' - "$scratch/changes" "$scratch/planned" | list_of_versions
+    ($1 in newest ? newest[$1] : "-") "" == $3 "" && !(($1, $2) in comes)' - "$scratch/changes" "$scratch/planned" | list_of_versions
 }
 
 require_planned_updates() {
@@ -166,14 +174,20 @@ install_updates() {
   wait_for_lock || return
   # If dpkg cannot finish an interrupted attempt, apt installs those packages again.
   finish_installation || :
-  require_planned_updates && "${1:-true}" && with_updates apply_request
+  [ "$manager" != apt ] || apt_hold_again || return
+  require_planned_updates && "${1:-true}" && with_updates apply_request || return
+  missing=$("${format}_packages" | awk 'FILENAME == "-" { has[$1, $2]; next }
+    $1 == "install" && !(($2, $3) in has) { print $2, $3 }' - "$scratch/changes" | list_of_versions)
+  [ -z "$missing" ] || { echo "error: $manager has ended well, but has not installed $missing" >&2; return 2; }
 }
 
 # Names the updates that have appeared since the plan was made.
 name_newer_updates() (
   unset dnf_options zypper_options
   updates_from_sources
-  with_updates "${manager}_simulate" 2>/dev/null | sed -n 's/^install //p' | list_of_versions |
+  unset EVENKEEL_UPDATES EVENKEEL_UPDATES_0
+  choose_updates 2>/dev/null || exit 0
+  sed -n 's/^install //p' "$scratch/changes" | list_of_versions |
     sed 's/.*/evenkeel-notice: newer updates wait for the next plan: &\n/'
 )
 
@@ -190,7 +204,6 @@ check_updates() {
   if ! choose_updates 2>"$scratch/reason"; then report_refusal && return; fi
   with_updates check_request
   report_updates
-  [ -s "$scratch/changes" ] || return 0
   check_kubernetes_stays
   check_containerd_update
   stuck=$("${manager}_stuck" | as_one_line)
@@ -203,6 +216,7 @@ check_updates() {
 
 # Reports each update, and whether a reboot will probably follow them.
 report_updates() (
+  if has_selection; then report_unmatched_selection; fi
   missing=$(missing_updates)
   [ -z "$missing" ] || report_problem update-not-offered "the planned updates are not offered any more: $missing" \
     "put these versions back, or plan again"

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # packages.sh sets $manager, $format and $scratch.
-# evenkeel include=updates.sh,repack.sh
+# evenkeel include=updates.sh,repack.sh,old-kernels.sh
 # Keeps the package files of an update and of the versions that it replaces, and installs the old ones again after a
 # failure.
 
@@ -7,7 +7,26 @@
 #   run          the ID of the run that the other entries belong to
 #   new/, old/   the files of the updates, and of the versions that they replace
 #   before       the packages that the machine had before the step; `changed` has the names that the step changes
+#   kernel       the kernel that ran before the step
 kept=/var/lib/evenkeel/updates
+
+boot_packages='shim(-.*)?|grub.*|systemd-boot.*|fwupd.*|(linux|kernel)-firmware.*|firmware-.*|.*microcode.*|ucode-.*'
+
+# Prints the boot loaders and firmware among the changes, and the changes that these need. They never go back: a new shim
+# revokes older ones at its first boot (SBAT), so the firmware would refuse to start them.
+staying_packages() {
+  if [ ! -e "$scratch/staying" ]; then
+    sed -n 's/^install \([^ ]*\).*/\1/p' "$scratch/changes" | grep -Ex "$boot_packages" >"$scratch/boot" || :
+    "${format}_installed_names" | grep -xFf "$scratch/boot" | sort -u >"$scratch/names"
+    # shellcheck disable=SC2046  # Each name is one argument.
+    { [ ! -s "$scratch/names" ] || "${manager}_simulate" update $(cat "$scratch/names") 2>/dev/null || :; } </dev/null |
+      awk '$1 != "download" { print $2 }' | sort -u - "$scratch/boot" >"$scratch/staying"
+  fi
+  cat "$scratch/staying"
+}
+
+# Reads lines that begin with a name, and prints those of the packages that go back.
+without_staying() { awk -v staying=" $(staying_packages | tr '\n' ' ')" '!index(staying, " " $1 " ")'; }
 
 is_kept_for_this_run() { [ -e $kept/run ] && [ "$(cat $kept/run)" = "$RUN_ID" ]; }
 
@@ -19,12 +38,12 @@ open_kept_folder() {
 
 old_file() { echo "$kept/old/$1_$(echo "$2" | tr : %)_$3.$format"; }
 
-# Prints `NAME VERSION ARCHITECTURE` of the installed packages that the updates replace. A new kernel replaces none.
+# Prints `NAME VERSION ARCHITECTURE` of the installed packages that an undo would restore. A new kernel replaces none.
 replaced_packages() {
   kernels=$([ "$format" = deb ] || rpm --query --queryformat ' %{NAME} ' --whatprovides \
     'installonlypkg(kernel)' 'installonlypkg(kernel-module)' 'multiversion(kernel)' | tr -d '\n')
   "${format}_packages" | awk -v kernels="$kernels" 'FILENAME != "-" { changes[$2]; next }
-    $1 in changes && !index(kernels, " " $1 " ")' "$scratch/changes" -
+    $1 in changes && !index(kernels, " " $1 " ")' "$scratch/changes" - | without_staying
 }
 
 # Reads lines of packages, and prints those of which Red Hat supports no downgrade.
@@ -36,12 +55,15 @@ has_room_for_files() {
   # shellcheck disable=SC2086  # Each name is one argument.
   needed_mib=$({ [ -z "$names" ] || "${format}_sizes" $names; sed -n 's/^download //p' "$scratch/changes"; } |
     awk '{ sum += $1 } END { printf "%d", sum + 1 }')
-  df -P -m "$(existing_parent $kept)" |
-    awk -v needed="$needed_mib" 'NR == 2 { fits = $4 - needed > $2 * 0.12 || needed < $4 / 10 } END { exit !fits }'
+  df -P -k "$(existing_parent $kept)" |
+    awk -v needed="$((needed_mib * 1024))" 'NR == 2 { fits = $4 - needed > $2 * 0.12 || needed < $4 / 10 } END { exit !fits }'
 }
 
 # For preflight, after check_updates. Reports the updates that cannot go back.
 check_way_back_of_updates() {
+  names=$(staying_packages | paste -s -d , | sed 's/,/, /g')
+  [ -z "$names" ] || report_warning way-back/boot-loader \
+    "an undo does not take back boot loaders, firmware and what they need: $names" "watch the first machine's reboot"
   replaced_packages >"$scratch/replaced"
   [ -s "$scratch/replaced" ] || return 0
   if ! "${format}_can_repack"; then
@@ -79,13 +101,14 @@ keep_old_files() {
 keep_new_files() {
   open_kept_folder && rm -rf $kept/new $kept/new.part && mkdir $kept/new.part || return
   has_room_for_files || return 0
+  touch "$scratch/downloads"
   [ "$format" = deb ] || cached_rpm_files >"$scratch/downloads"
   while IFS= read -r file; do
     ln -L "$file" $kept/new.part 2>/dev/null || cp "$file" $kept/new.part || return 0
   done <"$scratch/downloads"
   if [ "$manager" = dnf ]; then
     # dnf does not copy the files of a local source into its cache.
-    dnf_call upgrade --assumeyes --downloadonly --destdir=$kept/new.part >/dev/null 2>&1 || :
+    with_updates dnf_call "--assumeyes --downloadonly --destdir=$kept/new.part" >/dev/null 2>&1 || :
     # dnf installs a package of a module only with the metadata of its source.
     ! rpm_query_file --queryformat '%{MODULARITYLABEL}\n' $kept/new.part/*.rpm 2>/dev/null | grep -q : || return 0
   fi
@@ -112,8 +135,9 @@ updates_from_kept_files() {
 # For install_updates. A second attempt keeps the record of the first one.
 record_way_back() {
   open_kept_folder || return
-  awk '$1 != "download" { print $2 }' "$scratch/changes" >>$kept/changed
+  awk '$1 != "download" { print $2 }' "$scratch/changes" | without_staying >>$kept/changed
   [ ! -e $kept/before ] || return 0
+  uname -r >$kept/kernel
   keep_old_files && "${format}_record_marks" && "${format}_packages" >$kept/part || return
   sync -f $kept
   mv $kept/part $kept/before
@@ -155,6 +179,11 @@ take_updates_back() {
   fi
   awk 'FILENAME ~ /taken$/ { taken[$1]; next } !($1 in taken)' "$scratch/taken" "$scratch/brought" >"$scratch/added"
   summary=$(list_of_versions <"$scratch/taken")
+  if ! "${format}_test_way_back" "$@" >"$scratch/reason" 2>&1; then
+    finish_installation || :
+    echo "error: the updates stay, because going back would break other packages: $(as_one_line <"$scratch/reason")" >&2
+    return 2
+  fi
   # Evenkeel reboots the machine if it finds this file, and the updates have left something in memory.
   touch /run/evenkeel-undone
   if [ $# != 0 ] || [ -s "$scratch/added" ]; then "${format}_go_back" "$@"; fi
@@ -166,6 +195,13 @@ take_updates_back() {
   fi
   rm $kept/before $kept/changed
   [ -z "$summary" ] || echo "evenkeel-notice: went back to $summary"
+}
+
+# For a machine that has passed its checks, when the run has ended.
+clean_up_after_updates() {
+  is_kept_for_this_run || return 0
+  if [ -e $kept/kernel ] && grep -qs '^linux-image-' $kept/changed; then remove_old_kernels "$(cat $kept/kernel)"; fi
+  rm -rf $kept
 }
 
 deb_sizes() { dpkg-query --show --showformat='${Installed-Size}\n' "$@" | awk '{ print $1 / 1024 }'; }
@@ -180,7 +216,36 @@ deb_record_marks() {
 # rpm knows nothing of the marks that dnf and zypper keep, so it does not change them.
 rpm_record_marks() { :; }
 
-# deb_go_back FILE...: also removes the packages in $scratch/added.
+# FORMAT_test_way_back FILE...: fails, and prints why, if FORMAT_go_back would break or remove another package.
+deb_test_way_back() {
+  : >"$scratch/offered"
+  apt_use_files
+  # apt cannot plan while dpkg has not finished. deb_go_back lets dpkg finish too.
+  deb_finish >/dev/null 2>&1 || :
+  # shellcheck disable=SC2046  # Each package is one argument.
+  if ! apt_simulate install --allow-downgrades --no-install-recommends "$@" \
+    $(awk '{ print $1 ":" $3 "-" }' "$scratch/added") >"$scratch/changes"; then
+    return 1
+  fi
+  ! awk 'FILENAME ~ /added$/ { added[$1]; next } $1 == "remove" && !($2 in added) { print "apt would remove " $2 }' \
+    "$scratch/added" "$scratch/changes" | grep .
+}
+
+# rpm cannot erase and install in one call, so both are tried on a copy of its database.
+rpm_test_way_back() (
+  cp -a "$(rpm --eval '%{_dbpath}')/." "$scratch/database"
+  on_copy() { rpm --dbpath "$scratch/database" "$@"; }
+  unsatisfied() { on_copy --verify --all --nofiles --noscripts 2>&1 | sort || :; }
+  unsatisfied >"$scratch/unsatisfied"
+  options='--justdb --noscripts --notriggers --noplugins'
+  # shellcheck disable=SC2046,SC2086  # Each package and each option is one argument.
+  [ ! -s "$scratch/added" ] || on_copy --erase --nodeps $options $(awk '{ print $1 "-" $2 "." $3 }' "$scratch/added") || exit
+  # shellcheck disable=SC2086
+  [ $# = 0 ] || on_copy --upgrade --oldpackage --replacefiles --nosignature $options "$@" || exit
+  ! unsatisfied | comm -13 "$scratch/unsatisfied" - | grep .
+)
+
+# deb_go_back FILE...: also removes the packages in $scratch/added. Call deb_test_way_back first.
 deb_go_back() {
   # dpkg would leave a configuration file that only the new version has. One that a person has edited stays.
   # shellcheck disable=SC2016  # dpkg fills in this field.
@@ -190,8 +255,6 @@ deb_go_back() {
   done
   # A package that was removed before the step still had its settings, and they must stay.
   cut -d ' ' -f 1 "$scratch/added" | grep -qxFf $kept/removed || set -- "$@" --purge
-  : >"$scratch/offered"
-  apt_use_files
   # A file can have moved to another package. The old owner does not declare that.
   # shellcheck disable=SC2046  # Each package is one argument.
   apt_apply install --allow-downgrades --no-install-recommends --option Dpkg::Options::=--force-overwrite "$@" \

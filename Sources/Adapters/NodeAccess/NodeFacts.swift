@@ -38,6 +38,8 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     package var certificates: [Certificate] = []
     /// True if installed updates require a reboot.
     package var rebootRequired = false
+    /// Nil if they are unknown, or were not asked for.
+    package var pendingUpdates: PendingPackageUpdates?
     /// The programs and cron files that patch the machine by itself, and those that reboot it. Nil if there is none.
     package var patchedBy: [String]?
     package var rebootedBy: [String]?
@@ -122,7 +124,7 @@ package struct NodeFacts: Hashable, Sendable, Codable {
     private enum CodingKeys: String, CodingKey {
         case os, kernel, architecture, bootID, uptimeSeconds, versions, disks, clockSkewMilliseconds
         case clockUncertaintyMilliseconds = "clockBlurMilliseconds"
-        case certificates, rebootRequired, patchedBy, rebootedBy
+        case certificates, rebootRequired, pendingUpdates, patchedBy, rebootedBy
     }
 }
 

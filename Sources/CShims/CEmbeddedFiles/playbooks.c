@@ -157,11 +157,17 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/machine-state.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/machine-state.sh" suffix(, 0)
     }},
+    {"library/old-kernels.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/old-kernels.sh" suffix(, 0)
+    }},
     {"library/own-servers.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/own-servers.sh" suffix(, 0)
     }},
     {"library/packages.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/packages.sh" suffix(, 0)
+    }},
+    {"library/pending-updates.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/pending-updates.sh" suffix(, 0)
     }},
     {"library/pod-environment.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/pod-environment.sh" suffix(, 0)
@@ -189,6 +195,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/runtimes.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/runtimes.sh" suffix(, 0)
+    }},
+    {"library/selection.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/selection.sh" suffix(, 0)
     }},
     {"library/self-updates.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/self-updates.sh" suffix(, 0)

@@ -67,7 +67,7 @@ extension RemoteSiteAgent {
         record.stagedOrders[index].needsCheck = false
         let start = uptime()
         do {
-            let tested = record.stagedOrders[index].testedByEarlierSites
+            let tested = record.stagedOrders[index].preferredVersions(untested: verified.order.staged?.untested)
             let (document, changes) = try await plan(verified, tested: tested, record)
             try queue(document, changes, of: verified, index, &record)
             obstacles =
@@ -123,7 +123,7 @@ extension RemoteSiteAgent {
 
     private func plan(
         _ verified: VerifiedWorkOrder,
-        tested: ChangesByKind?,
+        tested: PreferredVersions?,
         _ record: PersistedAgentState
     ) async throws -> (PlanFileContent, ChangesByKind) {
         guard var work = verified.order.staged else { throw WorkOrderRejectedError("has no plan in it") }

@@ -116,13 +116,15 @@ struct StagedOrderRecord: Codable {
         return "its clock is behind that of the desk: set the wrong one right"
     }
 
-    /// See ``StageSignal/tested``.
-    var testedByEarlierSites: ChangesByKind? { signal?.tested }
+    /// The versions of ``StageSignal/tested``. An order that holds what is untested leaves newer updates for the next.
+    func preferredVersions(untested: StagedOrderSettings.Untested?) -> PreferredVersions? {
+        signal?.tested.map { PreferredVersions($0, since: untested == .hold ? progress.changes : nil) }
+    }
 
     /// Records what the site's plan changes, and returns why the order does not allow that.
     mutating func admit(_ changes: ChangesByKind, untested: StagedOrderSettings.Untested?) -> [LocalizableMessage] {
         progress.changes = changes
-        guard untested == .hold, let texts = testedByEarlierSites.map(changes.subtracting)?.untestedTexts,
+        guard untested == .hold, let texts = signal?.tested.map(changes.subtracting)?.untestedTexts,
             !texts.isEmpty
         else { return [] }
         return texts + ["to go on without that test, make the order again with `untested: allow`"]

@@ -25,7 +25,7 @@ extension UnattendedOperations {
     func plan(
         _ work: StagedWork,
         _ settings: Settings,
-        tested: ChangesByKind?,
+        tested: PreferredVersions?,
         runOptions: [String]
     ) async throws -> (PlanFileContent, ChangesByKind) {
         let playbook = try ChosenPlaybook(work.playbook)
@@ -35,7 +35,7 @@ extension UnattendedOperations {
             playbook.playbook.needsSSH, work.to == nil && playbook.hasNeededScript
         )
         (operation.runOptions, operation.stateFolder) = (runOptions, hasFile("journal.sqlite") ? stateFolder : nil)
-        operation.testedChanges = tested
+        operation.preferredVersions = tested
         let (document, cluster) = try await operation.run(on: access, in: context)
         // A site without such a node must not count as proof for the next stage.
         if !document.plan.hasWork, !cluster.nodes.contains(where: { document.plan.request.selector.matches($0.labels) })

@@ -66,6 +66,10 @@ extension EndToEndTests {
 
                 let hosts = ["127.0.79.1", "127.0.79.99"]
                 try machines.scratch.write(hosts.joined(separator: "\n") + "\n", to: "hosts")
+                let metrics = try await machines.run("\(facts) --output openmetrics", exits: 1).output
+                #expect(metrics.contains(#"evenkeel_node_updates_known{node="127.0.79.99"} 0.0"#))
+                #expect(metrics.ranges(of: "\nevenkeel_node_reboot_required{").count == 1)
+                #expect(metrics.hasSuffix("\n# EOF\n"))
                 let asked = try await machines.run("\(facts) --output json", exits: 1)
                 #expect(asked.errorLines.last == "evenkeel: 1 of 2 failed")
                 try #require(try asked.json.at("node").strings == hosts)

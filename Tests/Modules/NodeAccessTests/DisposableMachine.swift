@@ -145,6 +145,12 @@ struct DisposableMachine: Sendable {
         return try await shell.perform(PlaybookStep(name: "undo", run: script), on: node.target, variables([:]))
     }
 
+    /// Does what the end of a run does on a machine that has passed.
+    func cleanUp() async throws {
+        let job = NodePlaybookSteps(target: node.target, steps: [], variables: try variables([:]), rebootTimeout: .zero)
+        try await shell.cleanUpAfterUpdates(of: job)
+    }
+
     /// Runs the preparation steps, which come before any node leaves service.
     func prepare(_ more: [String: String] = [:]) async throws -> [PlaybookStepResult] {
         try await perform(playbook.preparations(for: environment.role), more)

@@ -45,6 +45,14 @@ import Testing
         #expect(facts(text) == facts(""))
     }
 
+    @Test func `pending updates are unknown without their line, and security updates without theirs`() {
+        #expect(["", "security\ta", "updates\tnoon"].allSatisfy { PendingPackageUpdates($0) == nil })
+        let unmarked = PendingPackageUpdates("updates\t5\ta\tb\n")
+        #expect(unmarked?.packages == ["a", "b"] && unmarked?.security == nil)
+        let current = PendingPackageUpdates("updates\t5\t\nsecurity\t\n")
+        #expect(current?.packages == [] && current?.security == [] && current?.listedAt.milliseconds == 5_000)
+    }
+
     @Test func `a reboot is required if needs-restarting says so, or a kernel was installed since boot`()
         async throws
     {

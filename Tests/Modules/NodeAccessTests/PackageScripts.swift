@@ -153,6 +153,33 @@ struct PackageScripts {
             """
     }
 
+    /// Like ``publish``, and marks version 2 of these packages as security updates, with the advisory `SA-NAME`.
+    func publish(securityUpdates names: [String]) -> String {
+        guard manager == .apt else {
+            let advisories = names.enumerated().map { index, name in
+                """
+                <update from="x" status="final" type="security" version="1"><id>SA-\(name)</id><title>x</title>
+                <issued date="2026-01-01 00:00:00"/><references><reference href="x" id="CVE-2026-000\(index)" type="cve"/>
+                </references><pkglist><collection><package name="\(name)" version="2" release="1" epoch="0" arch="noarch">
+                <filename>x.rpm</filename></package></collection></pkglist></update>
+                """
+            }
+            return publish + """
+                echo '<updates>\(advisories.joined())</updates>' >/updateinfo.xml
+                modifyrepo_c /updateinfo.xml /source/repodata
+
+                """
+        }
+        return publish + """
+            mkdir -p /security; cd /security; cp \(names.map { "/source/\($0)_2-*" }.joined(separator: " ")) .
+            awk -v RS= -v ORS='\\n\\n' '/^Package: (\(names.joined(separator: "|")))\\nVersion: 2-/' /source/Packages >Packages
+            printf 'Suite: lab-security\\nDate: %s\\nSHA256:\\n %s %s Packages\\n' "$(date -Ru -d yesterday)" \\
+              "$(sha256sum <Packages | cut -d ' ' -f 1)" "$(stat -c %s Packages)" >Release
+            echo 'deb [trusted=yes] copy:/security ./' >>/etc/apt/sources.list
+
+            """
+    }
+
     /// Leaves the package database in the state after a killed update. For apt, the package's own script kills dpkg.
     var interrupt: String {
         guard manager == .apt else {

@@ -11,7 +11,7 @@ import Testing
 @testable import NodeAccess
 
 extension UpdatePlaybookTests {
-    private func plan(on machine: DisposableMachine) async throws -> [PackageUpdate] {
+    func plan(on machine: DisposableMachine) async throws -> [PackageUpdate] {
         try #require(try await machine.preflight().observation.packages).sorted { $0.name < $1.name }
     }
 
@@ -86,6 +86,13 @@ extension UpdatePlaybookTests {
             #expect(try await machine.preflight().sortedCodes == ["update-not-offered", "update-waits"])
             #expect(try await machine.prepare().failureText?.contains("not offered any more: tool 2-1") == true)
 
+            machine.limit = .tested(["other 2-1"])
+            #expect(try await plan(on: machine).map(\.target) == ["other 2-1"])
+            #expect(try await machine.preflight().sortedCodes == ["update-waits"])
+            // A site whose mirror lacks a tested version must not look as if it needed none.
+            machine.limit = .tested(["tool 2-1"])
+            #expect(try await plan(on: machine).map(\.target).contains("tool 3-1"))
+
             machine.limit = .exact([])
             let idle = try await machine.preflight()
             #expect(idle.needsNoMaintenance && idle.observation.packages == [] && idle.sortedCodes == ["update-waits"])
@@ -150,6 +157,99 @@ extension UpdatePlaybookTests {
             #expect(try await (machine.prepare() + machine.perform()).failureText == nil)
             #expect(try await machine.undo().cause.description.contains("no way back to selinux-policy 1-1"))
             #expect(try await machine.command("tool") == "tool 2\n")
+        }
+    }
+
+    @Test(arguments: PackageManager.allCases)
+    func `a package that an update recommends is installed if the plan lists it`(manager: PackageManager) async throws {
+        try await PackageScripts.run("os-patch", with: manager) { machine, site in
+            try await machine.command(
+                site.make("tool", "1", in: "/old") + site.install("/old") + site.make("extras", "1", in: "/source")
+                    + site.make("tool", "2", in: "/source", field: "Recommends: extras") + site.publish
+            )
+            let planned = try await plan(on: machine)
+            #expect(planned.map(\.name) == ["extras", "tool"])
+            machine.limit = .exact(planned)
+            #expect(try await (machine.prepare() + machine.perform()).failureText == nil)
+            #expect(try await machine.command("extras") == "extras 1\n")
+        }
+    }
+
+    @Test func `a node is not up to date while apt keeps an update back, unless that is only phased`() async throws {
+        try await PackageScripts.run("os-patch", with: .apt) { machine, site in
+            try await machine.command(
+                ["tool", "old"].map { site.make($0, "1", in: "/old") }.joined() + site.install("/old")
+                    + site.make("tool", "2", in: "/source", field: "Phased-Update-Percentage: 99") + site.publish
+            )
+            #expect(try await machine.preflight().needsNoMaintenance)
+            try await machine.command(site.make("tool", "3", in: "/source", field: "Conflicts: old") + site.publish)
+            let found = try await machine.preflight()
+            #expect(!found.needsNoMaintenance)
+            #expect(
+                found.findings.contains { $0.text.contains("keeps tool back, because it would have to remove old") }
+            )
+        }
+    }
+
+    @Test(arguments: [(PackageManager.apt, "shim-signed"), (.dnf, "grub2-efi-x64"), (.zypper, "kernel-firmware-all")])
+    func `the plan names boot loaders with what they need, and only the other packages go back`(
+        manager: PackageManager,
+        name: String
+    ) async throws {
+        try await PackageScripts.run("os-patch", with: manager) { machine, site in
+            let versions = [("1", "/old"), ("2", "/source")].map { version, folder in
+                let need = manager == .apt ? "library (>= \(version))" : "library >= \(version)"
+                return ["tool", "library"].map { site.make($0, version, in: folder) }.joined()
+                    + site.make(name, version, in: folder, needs: need)
+            }
+            try await machine.command(versions.joined() + site.install("/old") + site.publish)
+            let found = try await machine.preflight()
+            #expect(found.sortedCodes == ["way-back/boot-loader"])
+            #expect(found.findings.first?.text.hasSuffix([name, "library"].sorted().joined(separator: ", ")) == true)
+            #expect(try await (machine.prepare() + machine.perform()).failureText == nil)
+            #expect(try await machine.undo().outcome == .done)
+            #expect(try await machine.command("tool; library; \(name)") == "tool 1\nlibrary 2\n\(name) 2\n")
+        }
+    }
+
+    @Test(arguments: PackageManager.allCases)
+    func `an undo that would break another package changes nothing`(manager: PackageManager) async throws {
+        try await PackageScripts.run("os-patch", with: manager) { machine, site in
+            try await machine.command(
+                site.make("tool", "1", in: "/old") + site.install("/old") + site.make("helper", "1", in: "/source")
+                    + site.make("tool", "2", in: "/source", needs: "helper") + site.publish
+            )
+            #expect(try await (machine.prepare() + machine.perform()).failureText == nil)
+            let need = manager == .apt ? "tool (>= 2)" : "tool >= 2"
+            try await machine.command(site.make("client", "1", in: "/later", needs: need) + site.install("/later"))
+            #expect(try await machine.undo().cause.description.contains("the updates stay"))
+            #expect(try await machine.command("tool; helper; client") == "tool 2\nhelper 1\nclient 1\n")
+        }
+    }
+
+    @Test(arguments: [PackageManager.apt, .dnf])
+    func `five kernel updates leave the running kernel, the one before, and at most one more`(
+        manager: PackageManager
+    ) async throws {
+        try await PackageScripts.run("os-patch", with: manager) { machine, site in
+            machine.playbook.stages[machine.playbook.stages.count - 1].steps.removeLast()
+            func boot(_ number: Int, _ machine: DisposableMachine) async throws {
+                let script = #"[ "$1" != -r ] || exec echo 6.1.0-\#(number)-lab; exec /bin/uname "$@""#
+                try await machine.installFake(script, for: "uname")
+            }
+            try await machine.command(
+                site.makeKernel(7, in: "/old") + site.install("/old") + "touch /boot/vmlinuz-6.1.0-7-lab"
+            )
+            try await boot(7, machine)
+            for number in 8...12 {
+                try await machine.command(site.makeKernel(number, in: "/source") + site.publish)
+                #expect(try await (machine.prepare() + machine.perform()).failureText == nil)
+                try await boot(number, machine)
+                try await machine.cleanUp()
+                if number == 8, manager == .apt { try await machine.command(site.hold("linux-image-6.1.0-7-lab")) }
+            }
+            let kernels = try await machine.command("ls -v /boot | sed -n 's/^vmlinuz-6.1.0-//p' | xargs")
+            #expect(kernels == "\(manager == .apt ? 7 : 10)-lab 11-lab 12-lab\n")
         }
     }
 

@@ -73,7 +73,7 @@ struct SimulatedAgent {
     }
 
     private mutating func start(_ record: inout StagedOrderRecord, at site: SimulatedSites.Site) -> Bool {
-        let tested = record.testedByEarlierSites?.preferredTargets(for: "worker") ?? []
+        let tested = record.preferredVersions(untested: site.untested)?.targets(for: "worker") ?? []
         let version = site.mirror?.last(where: tested.contains) ?? site.mirror?.last
         let changes = ChangesByKind(version.map { ["worker": [$0]] } ?? [:])
         let obstacles = site.mirror == nil ? [] : record.admit(changes, untested: site.untested)

@@ -1,6 +1,7 @@
 import ClusterModel
 import Config
 import Execution
+import PlanModel
 import Rollout
 import TestSupport
 import Testing
@@ -31,6 +32,26 @@ struct StageRuleTests {
             )
         }
         #expect(world.sites.contains { $0.stage == 2 && $0.agent.installed != nil })
+    }
+
+    @Test func `a later site gets the tested versions and its own differences, and no update that has come since`() {
+        let tested = ChangesByKind(["worker": ["tool 2", "kernel 5"]])
+        let versions = PreferredVersions(tested, since: ChangesByKind(["worker": ["tool 3", "driver 7"]]))
+        #expect(versions.targets(for: "worker") == ["driver 7", "kernel 5", "tool 2"] && versions.excludesOthers)
+        #expect(!PreferredVersions(tested).excludesOthers)
+    }
+
+    @Test(arguments: StagedOrderSettings.Untested.allCases)
+    func `only an order that holds what is untested leaves newer updates for the next one`(
+        untested: StagedOrderSettings.Untested
+    ) throws {
+        var world = try SimulatedSites(stages: [1, 1])
+        (world.sites[0].mirror, world.sites[1].isWindowOpen) = (["tool 2"], false)
+        try world.pass(hours: 8)
+        var record = try #require(world.sites[1].agent.state.stagedOrders.first)
+        #expect(record.admit(ChangesByKind(["worker": ["tool 2"]]), untested: untested) == [])
+        let versions = record.preferredVersions(untested: untested)
+        #expect(versions?.excludesOthers == (untested == .hold))
     }
 
     @Test(arguments: StagedOrderSettings.Untested.allCases)

@@ -18,7 +18,7 @@ struct MachineScript {
             case .connections:
                 ["connections", "connections-in-use", "files", "services", "preflight"]
                     + ["pod-environment", "own-servers", "etcd", "kubeadm", "static-pods", "self-updates"]
-            case .wayBack: ["way-back"]
+            case .wayBack: PlaybookShellLibrary.names(withNeedsOf: "way-back")
             }
         }
     }

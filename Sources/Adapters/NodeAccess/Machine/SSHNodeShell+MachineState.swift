@@ -72,11 +72,11 @@ extension SSHNodeShell: MachineInspector {
             .split(whereSeparator: \.isNewline).contains("reboot")
     }
 
-    /// Removes the folder of `library/way-back.sh`, unless a later run has taken it.
-    package func removeKeptPackages(of job: NodePlaybookSteps) async throws {
+    /// Removes old kernels and the directory of `library/way-back.sh`, unless a later run has taken it.
+    package func cleanUpAfterUpdates(of job: NodePlaybookSteps) async throws {
         let script = MachineScript(
-            "remove the kept packages",
-            "! is_kept_for_this_run || rm -rf \"$kept\"",
+            "clean up after the updates",
+            "clean_up_after_updates",
             from: .wayBack,
             needsSystemd: false,
             variables: job.variables

@@ -40,6 +40,8 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     /// The findings of the checks. In an upgrade through several minor versions, a finding that occurs for more than
     /// one version is listed once.
     package private(set) var findings: [Finding] = []
+    /// The names, patterns and advisories of the playbook's inputs that match nothing on this machine.
+    fileprivate var unmatched: [Finding] = []
     package private(set) var items: [RequiredArtifact] = []
     /// True if the playbook's `needed` script reported that there is nothing to do. The remaining checks were skipped.
     package var needsNoMaintenance: Bool { !observation.needsMaintenance }
@@ -87,6 +89,8 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
                     )
                 )
                 hasObstacle = hasObstacle || kind != .warning
+            } else if fields[1] == "unmatched" {
+                unmatched.append(Finding(.problem, code: fields[2], fields[3], fix: fields[4]))
             } else if fields[1] == "settings" {
                 for finding in Self.lostSettings(in: fields[2]) { add(finding) }
             } else if ["update", "updates", "irreversible"].contains(fields[1]) {
@@ -120,4 +124,19 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     static let defaultFix = "correct this on the node, and try again"
     /// The maximum length, in characters, of a text from a preflight script. Longer texts are cut.
     private static let maxLength = 2_000
+}
+
+extension [String: PlaybookPreflightResult] {
+    /// Machines have different packages, so a selection is a problem only if it matches nothing on any of them.
+    package var refusingUnmatchedSelection: Self {
+        let listed = values.filter { $0.observation.packages != nil }
+        return mapValues { result in
+            var result = result
+            for finding in result.unmatched where listed.allSatisfy({ $0.unmatched.contains(finding) }) {
+                result.add(finding)
+                result.observation.needsMaintenance = true
+            }
+            return result
+        }
+    }
 }

@@ -4,9 +4,13 @@ import Operations
 import Support
 
 struct FactsCommand: AsyncParsableCommand {
+    enum Format: String, ExpressibleByArgument, CaseIterable {
+        case text, json, openmetrics
+    }
+
     static let configuration = CommandConfiguration(
         commandName: "facts",
-        abstract: "Collects facts from the nodes: operating system, kernel, disks, clock, certificates.",
+        abstract: "Collects facts from the nodes: system, kernel, pending updates, disks, clock, certificates.",
         discussion: """
               evenkeel facts --selector node-role.kubernetes.io/control-plane
               evenkeel facts --hosts-file hosts --output json
@@ -17,18 +21,19 @@ struct FactsCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
-    @Option(help: "text or json.")
-    var output: OutputFormat = .text
+    @Option(help: "The format. openmetrics has the pending updates and reboots, for Prometheus.")
+    var output: Format = .text
 
     func run() async throws {
         try await CommandErrorHandler.reporting {
             let runner = try await hosts.parallelRunner(clusterOptions)
             let outcomes = try await runner.eachWithProgress(in: .terminal) { shell, target in
-                try await shell.facts(of: target, timeout: runner.timeout)
+                try await shell.factsWithUpdates(of: target, timeout: runner.timeout)
             }
             let lines = outcomes.map(NodeFactsOrError.init)
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: lines))
+            case .openmetrics: Console.printResult(MachineFactsMetrics(lines).text)
             case .text where lines.contains { $0.facts != nil }:
                 let width = Console.screenHeight == nil ? Int.max : Console.screenWidth
                 Console.printResult(MachineFactsTable(lines, now: MonotonicWallClock().now, width: width).text)

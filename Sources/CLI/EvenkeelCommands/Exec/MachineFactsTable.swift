@@ -23,7 +23,9 @@ struct NodeFactsOrError: Encodable, Sendable {
 struct MachineFactsTable {
     let text: String
 
-    private static let heads = ["NODE", "SYSTEM", "KERNEL", "KUBELET", "UP", "REBOOT", "FREE", "CLOCK", "CERTIFICATES"]
+    private static let heads = [
+        "NODE", "SYSTEM", "KERNEL", "KUBELET", "UP", "UPDATES", "SECURITY", "REBOOT", "FREE", "CLOCK", "CERTIFICATES",
+    ]
 
     /// Creates the table from the facts of each machine.
     ///
@@ -45,11 +47,14 @@ struct MachineFactsTable {
         let first = facts.certificates.map(\.expires.milliseconds).min()
         return [
             node, facts.os, facts.kernel, facts.versions["kubelet"] ?? "-", "\(facts.uptimeSeconds / 86_400)d",
+            count(facts.pendingUpdates?.packages), count(facts.pendingUpdates?.security),
             facts.rebootRequired ? "yes" : "no", disk ?? "-",
             "\(facts.clockSkewMilliseconds) ms ±\(facts.clockUncertaintyMilliseconds)",
             first.map { "\(($0 - now.milliseconds) / 86_400_000)d left" } ?? "-",
         ]
     }
+
+    private static func count(_ packages: [String]?) -> String { packages.map { "\($0.count)" } ?? "unknown" }
 
     private static func gigabytes(_ bytes: UInt64) -> String {
         let tenths = bytes / 107_374_182

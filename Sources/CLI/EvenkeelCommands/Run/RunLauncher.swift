@@ -148,7 +148,7 @@ struct RunLauncher: Sendable {
             }
         }
         if [.finished, .aborted].contains(conclusion.conclusion) {
-            await run.removeKeptPackages(besides: executor.cordonedNodes, through: shell)
+            await run.cleanUpAfterUpdates(besides: executor.cordonedNodes, through: shell)
         }
         await puller.close()
         await tester.close()

@@ -18,11 +18,6 @@ package struct ChangesByKind: Hashable, Sendable {
             }
         )
     }
-
-    /// The versions that a machine of this kind should get. A new kind takes those of all others.
-    package func preferredTargets(for kind: String) -> [String] {
-        (targets[kind] ?? Set(targets.values.joined())).sorted()
-    }
 }
 
 extension ChangesByKind: Codable {

@@ -105,9 +105,10 @@ package struct PlaybookStepsByNode: Sendable {
     }
 
     /// Lets each machine prefer the versions that its kind has tested.
-    package mutating func preferUpdates(_ tested: ChangesByKind, kinds: [String: String]) {
+    package mutating func preferUpdates(_ versions: PreferredVersions, kinds: [String: String]) {
         for (kind, nodes) in Dictionary(grouping: kinds.keys, by: { kinds[$0, default: ""] }) {
-            limitUpdates(on: nodes, to: .preferred(tested.preferredTargets(for: kind)))
+            let targets = versions.targets(for: kind)
+            limitUpdates(on: nodes, to: versions.excludesOthers ? .tested(targets) : .preferred(targets))
         }
     }
 

@@ -6,6 +6,8 @@ package enum UpdateLimit: Sendable {
     case exact([PackageUpdate])
     /// The machine gets each ``PackageUpdate/target`` that it can, and the newest version of all other packages.
     case preferred([String])
+    /// Like ``preferred(_:)``, but all other packages stay as they are.
+    case tested([String])
 
     /// This many lines stay far below the maximum size of a variable.
     private static let linesPerVariable = 400
@@ -15,6 +17,7 @@ package enum UpdateLimit: Sendable {
             switch self {
             case .exact(let updates): ("exact", updates.map { "\($0.target) \($0.from ?? "-")" })
             case .preferred(let targets): ("preferred", targets)
+            case .tested(let targets): ("tested", targets)
             }
         var variables = ["EVENKEEL_UPDATES": mode]
         for (part, start) in stride(from: 0, to: lines.count, by: Self.linesPerVariable).enumerated() {

@@ -23,7 +23,7 @@ extension SSHAccessForPlan {
             through: shell,
             asksNeeded: asksNeeded,
             keepsUploads: true
-        )
+        ).refusingUnmatchedSelection
         let planned = changes.updates?.byNode ?? [:]
         let unplanned = results.compactMapValues(\.observation.packages).filter { planned[$0.key] == nil }
         if unplanned.isEmpty { return results }
@@ -41,7 +41,10 @@ extension SSHAccessForPlan {
         }
         if differing.isEmpty { return results }
         var limited = self
-        limited.jobs.preferUpdates(ChangesByKind(first.mapValues { Set($0.values) }), kinds: differing)
+        limited.jobs.preferUpdates(
+            PreferredVersions(ChangesByKind(first.mapValues { Set($0.values) })),
+            kinds: differing
+        )
         let again = try await limited.preflight(
             of: Set(differing.keys),
             in: plan,
@@ -49,16 +52,16 @@ extension SSHAccessForPlan {
             asksNeeded: asksNeeded,
             keepsUploads: true
         )
-        return results.merging(again) { $1 }
+        return results.merging(again) { $1 }.refusingUnmatchedSelection
     }
 
-    /// Removes the package files that the machines have kept for an undo.
+    /// Removes the package files that the machines have kept for an undo, and their old kernels.
     ///
     /// - Returns: the machines that still have them, sorted.
-    package func removeKeptPackages(on nodes: Set<String>, through shell: SSHNodeShell) async -> [String] {
+    package func cleanUpAfterUpdates(on nodes: Set<String>, through shell: SSHNodeShell) async -> [String] {
         let machines = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }
         let failed = await machines.concurrentMap(limit: Self.maxConcurrentRemovals) { job -> String? in
-            let removal: Void? = await tryOrLog { try await shell.removeKeptPackages(of: job) }
+            let removal: Void? = await tryOrLog { try await shell.cleanUpAfterUpdates(of: job) }
             await shell.closeConnection(job.target)
             return removal == nil ? job.target.node : nil
         }

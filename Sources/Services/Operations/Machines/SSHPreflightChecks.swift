@@ -11,8 +11,7 @@ struct SSHPreflightChecks: Sendable {
     private let become: SSHSettings.PrivilegeEscalation
     private let sudoPassword: String?
     private let asksNeeded: Bool
-    /// The versions that earlier sites have tested. The machines prefer them to newer ones.
-    var testedChanges: ChangesByKind?
+    var preferredVersions: PreferredVersions?
     /// False if the user has not asked for SSH, so that only the checks on this computer run.
     var checksEtcdSnapshot = true
 
@@ -52,9 +51,9 @@ struct SSHPreflightChecks: Sendable {
             sudoPassword: sudoPassword,
             context
         )
-        if let testedChanges {
+        if let preferredVersions {
             let kinds = PlannedChanges(of: everything, in: cluster).kinds(of: Array(machines.jobs.byNode.keys))
-            machines.jobs.preferUpdates(testedChanges, kinds: kinds)
+            machines.jobs.preferUpdates(preferredVersions, kinds: kinds)
         }
         let shell = machines.shell()
         let loginFailures = try await machines.loginFailures(through: shell)
@@ -64,7 +63,7 @@ struct SSHPreflightChecks: Sendable {
             through: shell,
             asksNeeded: asksNeeded,
             keepsUploads: false
-        )
+        ).refusingUnmatchedSelection
         await shell.close()
         for (node, reason) in loginFailures {
             let fix = "correct the login, then plan again; `evenkeel doctor --ssh` tests it"

@@ -22,7 +22,7 @@ package struct PlanOperation: Sendable {
     /// True to refuse a selector without nodes. `maintain` and the agent record it as a failure themselves.
     package var refusesEmptySelection = false
     /// The versions that earlier sites have tested. With `usesSSH`, the plan prefers them to newer ones.
-    package var testedChanges: ChangesByKind?
+    package var preferredVersions: PreferredVersions?
     /// The node that the user asks about. A wrong name is refused before the search.
     package var explainedNode: String?
     /// The folder with the earlier runs that the estimate rests on. Nil for that of the cluster.
@@ -74,7 +74,7 @@ package struct PlanOperation: Sendable {
                 sudoPassword: password,
                 asksNeeded: !onlyNeeded
             )
-            builder.preflight?.testedChanges = testedChanges
+            builder.preflight?.preferredVersions = preferredVersions
             builder.preflight?.checksEtcdSnapshot = usesSSH
         }
         var document = try await builder.document(of: request, policy, at: now, runOptions: runOptions, in: context)

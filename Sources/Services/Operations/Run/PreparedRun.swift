@@ -179,11 +179,12 @@ package struct PreparedRun {
     }
 
     /// Call this when the run has ended for good. A node that stays cordoned keeps its files for a person.
-    package func removeKeptPackages(besides cordoned: [String], through shell: SSHNodeShell) async {
+    package func cleanUpAfterUpdates(besides cordoned: [String], through shell: SSHNodeShell) async {
         let nodes = Set(changes.updates?.groups.filter { !$0.packages.isEmpty }.flatMap(\.nodes) ?? [])
-        let failed = await machines.removeKeptPackages(on: nodes.subtracting(cordoned), through: shell)
+        let failed = await machines.cleanUpAfterUpdates(on: nodes.subtracting(cordoned), through: shell)
         if failed.isEmpty { return }
-        context.note("/var/lib/evenkeel/updates stays until the next patch on: \(failed.joined(separator: ", "))")
+        let names = failed.joined(separator: ", ")
+        context.note("old kernels and /var/lib/evenkeel/updates stay until the next patch on: \(names)")
     }
 
     /// Refuses a new run if SSH fails on a required host. A host is required if it runs a run-once step. A machine

@@ -8,7 +8,7 @@ package struct OpenMetricsWriter {
 
     /// The metric families without the end marker, so that other families can follow.
     package var families: String { lines.map { $0 + "\n" }.joined() }
-    var finished: String { families + "# EOF\n" }
+    package var finished: String { families + "# EOF\n" }
 
     /// Appends a gauge metric family. A family without values is omitted.
     package mutating func gauge(

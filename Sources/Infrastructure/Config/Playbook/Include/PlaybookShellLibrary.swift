@@ -21,6 +21,17 @@ package struct PlaybookShellLibrary: Codable, Hashable, Sendable {
     /// The environment variable that defines the shell functions with which preflight scripts report their findings.
     package static var preflightVariables: [String: String] { variables(ofBuiltIn: ["preflight"]) }
 
+    /// The name of a file of `library/`, and those of all files that it needs.
+    package static func names(withNeedsOf name: String) -> [String] {
+        var (names, next) = ([name], 0)
+        while next < names.count {
+            let file = Self(file: names[next], text: BuiltInPlaybooks.text(of: "library/\(names[next]).sh") ?? "")
+            names += file.neededFiles.map { $0.replacing(".sh", with: "") }.filter { !names.contains($0) }
+            next += 1
+        }
+        return names
+    }
+
     /// The environment variables that define the functions of these files of `library/`.
     package static func variables(ofBuiltIn names: [String]) -> [String: String] {
         names.reduce(into: [:]) {
