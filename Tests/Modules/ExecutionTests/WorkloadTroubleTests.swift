@@ -6,7 +6,7 @@ import Testing
 
 struct WorkloadTroubleTests {
     /// These seeds reach rare states, such as a replacement pod that fails on a second maintained node.
-    private static let rareSeeds: Set<UInt64> = [52, 277, 293]
+    private static let rareSeeds: Set<UInt64> = [52, 277, 293, 311, 326, 351, 556]
 
     @Test(arguments: rareSeeds.union(1...UInt64(TestThoroughness.cases(20, of: 600))).sorted())
     func `whatever happens to workloads alone, no node fails`(seed: UInt64) throws {
@@ -30,14 +30,7 @@ struct WorkloadTroubleTests {
         let end = try simulation.runProcess()
 
         let story = Comment(rawValue: "\(trouble) from \(start) s for \(length) s: \(end?.whyHalted ?? "finished")")
-        // A cause that ends while the control's pod starts cannot be told from a fault of the node.
-        let over = RunSimulation.start + .seconds(start + length)
-        let suspicions = simulation.moments { if case .nodeSuspected = $0 { true } else { false } }
-        if suspicions.contains(where: { ($0...$0 + .seconds(5)).contains(over) }) { return }
-        // A PDB that is used up makes a drain fail, which blames no node.
-        let failures = simulation.events.filter {
-            if case .nodeFailed(_, let phase, _) = $0 { phase != .draining } else { false }
-        }
+        let failures = simulation.events.filter { if case .nodeFailed = $0 { true } else { false } }
         #expect(failures == [], story)
         #expect(end == .finished || length > 100, story)
     }

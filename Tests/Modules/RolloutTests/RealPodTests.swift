@@ -52,9 +52,10 @@ struct RealPodTests {
     }
 
     /// `a` is a suspect because of a crashing pod, which is evicted. `a` also has a healthy pod.
-    private func isolated() -> StateMachineHarness {
+    private func isolated(seesCrash: Bool = false) -> StateMachineHarness {
         var machine = with(Self.crashing("new", on: "a"))
         machine.pods[2].node = "a"
+        if seesCrash { machine.observe() }
         machine.replay([.podFailed(node: "a", pod: .shop("new"), workloads: [StateMachineHarness.web])])
         machine.replay([.nodeSuspected(node: "a", reason: "crash"), .uncordoned(node: "b"), .cordoned(node: "a")])
         #expect(machine.observe() == [.eviction(of: "new")])
@@ -282,6 +283,38 @@ struct RealPodTests {
         machine.pods[0].ready = true
         #expect(machine.observe() == [.record(.failed(.verifying, "crash"))])
         #expect(machine.record(.failed(.verifying, "crash")) == [.eviction(of: "only")])
+    }
+
+    @Test(arguments: [true, false])
+    func `after a control that passes, a replica is tried on the suspect once more`(works: Bool) {
+        var machine = isolated(seesCrash: true)
+        machine.pods[0] = .named("newer", on: "b")
+        #expect(machine.observe() == [.uncordon(node: "a")])
+        machine.replay([.uncordoned(node: "a")])
+        #expect(machine.observe() == [.eviction(of: "q", from: "c")])
+        machine.replay([.evicted("q", from: "c"), .gone("q", from: "c")])
+        machine.pods[1] = Self.crashing("again", on: "a")
+        #expect(machine.observe() == [.cordon(node: "a")])
+        machine.replay([.cordoned(node: "a")])
+        if works { machine.pods[1] = .named("again", on: "a") }
+        let cleared = RunEvent.nodeCleared(node: "a", reason: "a new pod of \(StateMachineHarness.web) works there now")
+        let verdict = works ? cleared : .failed(.verifying, "crash")
+        #expect(machine.observe(after: .seconds(works ? 5 : 150)) == [.record(verdict)])
+    }
+
+    @Test(arguments: [true, false])
+    func `a single pod that cannot be reached blames its node only if its replacement is reached`(isReached: Bool) {
+        var machine = afterFirstNode(pods: [.named("p", on: "a")])
+        machine.workloads[0].replicas = 1
+        machine.replay([.podFailed(node: "a", pod: .shop("p"), workloads: [StateMachineHarness.web])])
+        machine.replay([.nodeSuspected(node: "a", reason: "lost"), .cordoned(node: "a"), .evicted("p"), .gone("p")])
+        machine.pods = [.named("new", on: "b")]
+        #expect(machine.observe().isEmpty)
+        let answer = PodReachability(of: machine.pods[0], isReached ? .reached : Self.lost)
+        let effects = machine.handle(.podsChecked([answer]), after: .seconds(15))
+        let reason = "new pods of \(StateMachineHarness.web) also fail on b, which has had no maintenance"
+        let verdict = isReached ? RunEvent.failed(.verifying, "lost") : .nodeCleared(node: "a", reason: "\(reason)")
+        #expect(effects == [.record(verdict)])
     }
 
     @Test func `a workload that also fails without maintenance is the cause, and the run waits for it`() {

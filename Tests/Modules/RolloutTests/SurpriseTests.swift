@@ -109,6 +109,14 @@ struct SurpriseTests {
         #expect(machine.record(.waveFinished(wave: 1)) == [next])
     }
 
+    @Test func `no pod is evicted while the controller manager is down`() {
+        let manager = Pod.named("kube-controller-manager-c", on: "c", of: .shop("Node", "c")) { $0.isMirror = true }
+        var machine = StateMachineHarness(pods: .web(on: "a", "b") + [manager]).begun()
+        machine.handle(.clusterChanged(.podGone(manager.id, uid: manager.uid)))
+        #expect(machine.record(.cordoned(node: "a")).isEmpty)
+        #expect(machine.handle(.clusterChanged(.pod(manager))) == [.eviction(of: "p")])
+    }
+
     /// `vault-0` was not Ready on `a`, and its replacement is not either.
     private func afterReplacement(crashed: Bool) -> StateMachineHarness {
         let member = Pod.named("vault-0", on: "a", ready: false, of: Self.vault) {

@@ -8,7 +8,7 @@ package enum FailingPods {
     private static let crashTimeout: Duration = .seconds(60)
     private static let ageOfFreshCrash: Duration = .seconds(10)
     /// A network plugin needs some seconds to announce a new pod to the other nodes.
-    private static let connectionTimeout: Duration = .seconds(15)
+    static let connectionTimeout: Duration = .seconds(15)
     /// A controller can annotate a pod, or set its condition, some time after it is Ready.
     private static let traitTimeout: Duration = .seconds(30)
     /// The kubelet's longest delay between two starts of a container.

@@ -44,6 +44,10 @@ struct MaintainedPodTracker: Sendable {
     var newRestarts: [Pod] = []
     /// The broken pods of the baseline whose recovery is not in the journal yet.
     var recoveredPods: Set<UInt32> = []
+    /// The last pod that has made its node a suspect, if it was not Ready then.
+    private(set) var unstartedSuspect: PodID?
+
+    mutating func suspect(_ pod: PodID) { unstartedSuspect = entries[pod]?.state == .notReady ? pod : nil }
 
     /// When the kubelet first reported an error of the pod. Nil while its containers run, because a slow start after
     /// one crash is no crash loop.

@@ -19,6 +19,8 @@ enum NodeIsolation {
         }
         var wait = Wait("its pods go back to other nodes", since: progress.phaseStartedAt, deadline: nil)
         if run.hasEffectInFlight(node) { return .wait(wait) }
+        let secondTry = SecondTry(on: node, in: run)
+        if let decision = secondTry?.advance() { return decision }
         if !progress.isCordoned { return progress.mayBeCordoned ? .wait(wait, doing: [.cordon(node: node)]) : nil }
         let gone = progress.leaving.filter { cluster.pod($0.value)?.uid != $0.key }.min { $0.value < $1.value }
         if let (uid, pod) = gone { return .record(.podGone(node: node, pod: pod, uid: uid)) }
@@ -33,6 +35,7 @@ enum NodeIsolation {
         case .clearsNode(let events): return Decision(effects: events.map { .record($0) })
         case .open(let until): end = until
         case .blamesNode:
+            if failing.isEmpty, let decision = secondTry?.begin() { return decision }
             end = start + min(Self.isolationTimeout, run.spec.timeouts.recover)
             let isRecovering = lastEviction != nil && run.shortfall(in: cluster, nodesAreOut: true) != nil
             guard !progress.isSuspected, run.now < end, !pods.isEmpty || isRecovering else { return nil }

@@ -59,6 +59,15 @@ enum PodTracking {
             )
         } else if run.cluster?.node(node)?.ready == true {
             run.comparison.untouchedPods.observe(pod, of: workload, on: node, isNew: isInSnapshot, at: run.now)
+            guard WorkloadControl.mustReach(pod, in: run) || run.comparison.maintainedPods.entries[pod.id] != nil
+            else { return }
+            run.comparison.maintainedPods.observe(
+                pod,
+                of: workload,
+                onMaintained: node,
+                needsConnection: true,
+                at: run.now
+            )
         }
     }
 

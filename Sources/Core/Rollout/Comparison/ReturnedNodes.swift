@@ -39,6 +39,7 @@ struct ReturnedNodes: Sendable {
             of: [
                 FailingPods.waitForFailingPod(in: run), waitForBrokenNode(in: run),
                 RestartingPods.waitForNextRestart(in: run), service, run.session.surprises.outages.wait(in: run),
+                run.session.surprises.controllerManager.wait(in: run),
             ].compactMap(\.self)
         )
     }

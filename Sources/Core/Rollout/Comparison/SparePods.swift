@@ -29,7 +29,7 @@ struct SparePods: Sendable {
         var wait = Wait("a pod has to move to \(node) first", since: since, deadline: nil)
         if run.isEvicting { return .wait(wait) }
         let lastEviction = run.recorded.podStartTracker.lastEviction
-        let isSpare = spareTest(for: liveNode, cluster, in: run)
+        let isSpare = Self.spareTest(for: liveNode, cluster, in: run)
         var ends = [run.session.cordons.reopeningDeadline(cluster, in: run)].compactMap(\.self)
         if draining.contains(where: { cluster.pods(on: $0).contains(where: isSpare) }) {
             ends.append(max(since, lastEviction) + PodStartCheck.schedulingTimeout)
@@ -47,7 +47,7 @@ struct SparePods: Sendable {
     }
 
     /// Returns a test for a replica whose successor may run on the node, and whose workload has other healthy pods.
-    private func spareTest(for node: Node, _ cluster: WatchedClusterCache, in run: RunView) -> (Pod) -> Bool {
+    private static func spareTest(for node: Node, _ cluster: WatchedClusterCache, in run: RunView) -> (Pod) -> Bool {
         let lastPods = LastReplicaGuard(
             cluster,
             leaving: EvictionLimits.leavingPods(cluster, in: run),
@@ -56,6 +56,19 @@ struct SparePods: Sendable {
         return { pod in
             pod.isHealthy && pod.mayBeReplica && !pod.isInHostNetwork && !lastPods.isLast(pod)
                 && cluster.allowsSuccessor(of: pod, on: node)
+        }
+    }
+
+    /// Returns a test for a spare replica that may be evicted now, from a node that the run does not drain.
+    static func movableTest(for node: Node, _ cluster: WatchedClusterCache, in run: RunView) -> (Pod) -> Bool {
+        let (isSpare, riskFinder) = (spareTest(for: node, cluster, in: run), EvictionRiskFinder(cluster.snapshot))
+        let budgets = EvictionLimits.makeBudgetTracker(cluster, in: run)
+        return { pod in
+            var budgets = budgets
+            // Only these controllers replace a pod that is evicted from a node without a cordon.
+            return pod.isSafeToMove && isSpare(pod) && ["ReplicaSet", "StatefulSet"].contains(pod.owner?.kind)
+                && !StuckPods.isKeptForItsImage(pod, in: run) && riskFinder.risks(of: pod).isEmpty
+                && budgets.reserveEviction(of: pod) == .mayBeEvicted
         }
     }
 
@@ -77,19 +90,12 @@ struct SparePods: Sendable {
         let (known, requests) = (
             Set((tried + expected).map(\.workload)), expected.map(\.requests).reduce(ResourceAmounts(), +)
         )
-        let (isSpare, riskFinder) = (spareTest(for: liveNode, cluster, in: run), EvictionRiskFinder(cluster.snapshot))
-        var budgets = EvictionLimits.makeBudgetTracker(cluster, in: run)
+        let isMovable = Self.movableTest(for: liveNode, cluster, in: run)
         let waves = run.spec.waves.dropFirst(run.waveIndex).filter { $0.number <= run.spec.lastWave ?? .max }
         for source in waves.flatMap(\.nodes)
         where run.nodes[source]?.phase == .pending && !ExternalChanges.isBlockedExternally(source, cluster, in: run) {
-            for pod in cluster.pods(on: source) where !known.contains(pod.workload) && pod.isSafeToMove && isSpare(pod)
-            {
-                // Only these controllers replace a pod that is evicted from a node without a cordon.
-                guard ["ReplicaSet", "StatefulSet"].contains(pod.owner?.kind),
-                    !StuckPods.isKeptForItsImage(pod, in: run),
-                    liveNode.allocatable.covers(requests + pod.requests), riskFinder.risks(of: pod).isEmpty,
-                    budgets.reserveEviction(of: pod) == .mayBeEvicted
-                else { continue }
+            for pod in cluster.pods(on: source) where !known.contains(pod.workload) && isMovable(pod) {
+                guard liveNode.allocatable.covers(requests + pod.requests) else { continue }
                 spareMoves[node, default: []].append(pod)
                 return [.evict(node: source, pod: pod.id, uid: pod.uid)]
             }

@@ -34,6 +34,12 @@ enum WorkloadControl {
             return clearance(of: node, because: workload, failsOn: other, mayRepeat: false, in: run)
         }
         if hasFailingPods { return run.now < end ? .open(until: end) : .blamesNode }
+        if let successor = unreachedSuccessor(of: workload, from: node, since: progress.phaseStartedAt, in: run) {
+            let due = min(end, successor.since + FailingPods.connectionTimeout)
+            guard case .unreachable(_, let mayOpenLater) = successor.state, run.now >= (mayOpenLater ? end : due)
+            else { return run.now < end ? .open(until: run.now < due ? due : end) : .blamesNode }
+            return clearance(of: node, because: workload, failsOn: successor.node, in: run)
+        }
         guard run.shortfall(of: workload, in: cluster, nodesAreOut: true) != nil else { return .blamesNode }
         guard progress.isSuspected, untouched.lastStarts[workload].map({ $0 < progress.phaseStartedAt }) ?? true else {
             return run.now < end ? .open(until: end) : .blamesNode
@@ -51,6 +57,26 @@ enum WorkloadControl {
             return clearance(of: node, because: workload, failsOn: other, in: run)
         }
         return run.now < end ? .open(until: end) : .blamesNode
+    }
+
+    /// True for the successor of a pod that had no replica to compare with. Ready alone does not show that it serves.
+    static func mustReach(_ pod: Pod, in run: RunView) -> Bool {
+        guard pod.isHealthy, run.spec.podCheck?.checksConnections == true, let workload = pod.workload,
+            let suspect = run.recorded.suspectedNode.flatMap({ run.nodes[$0] }), suspect.isSuspected
+        else { return false }
+        return suspect.failedWorkload == workload && run.recorded.baseline?.workloads[workload] != nil
+            && run.cluster?.expectedPods(of: workload) == 1
+    }
+
+    private static func unreachedSuccessor(
+        of workload: WorkloadID,
+        from node: String,
+        since start: Instant,
+        in run: RunView
+    ) -> MaintainedPodTracker.Entry? {
+        run.comparison.maintainedPods.entries.values.filter {
+            $0.workload == workload && $0.node != node && $0.since >= start && $0.state != .notReady
+        }.min { $0.pod.id < $1.pod.id }
     }
 
     /// A successor on another maintained node proves nothing, and makes that node the next suspect. The run halts

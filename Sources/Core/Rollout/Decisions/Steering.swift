@@ -30,9 +30,13 @@ enum Steering {
         return taintEffects.map { $0 + effects.filter { !$0.needsTaintsRemoved && !$0.isProof } } ?? effects
     }
 
-    /// A ``WorkloadControl`` needs its pod on a node without maintenance, so the taints move to the maintained nodes.
+    /// The pods of a failed node need nodes without maintenance, so the taints move to the maintained nodes. Only the
+    /// pod of a ``SecondTry`` has to go to the suspect.
     private static func taintsForControl(before effects: [RunEffect], in run: RunView) -> [RunEffect]? {
-        guard run.spec.steers, run.recorded.suspicion != nil, effects.contains(where: \.isEviction) else { return nil }
+        guard run.spec.steers, run.stopReason != nil, effects.contains(where: \.isEviction) else { return nil }
+        if let suspect = run.recorded.suspectedNode, SecondTry(on: suspect, in: run)?.isOpen == true {
+            return setTaints(on: Set(run.nodes.keys).subtracting([suspect]), in: run)
+        }
         let maintained = Set(run.nodes.keys.filter(run.isBackInService))
         return maintained.isEmpty ? nil : setTaints(on: maintained, in: run)
     }

@@ -51,6 +51,8 @@ package struct NodeProgress: Hashable, Sendable {
     var failedWorkload: WorkloadID?
     /// The pod of `failedWorkload` that has made the node a suspect. A resumed run might not see it fail yet.
     private(set) var failedPod: PodID?
+    /// When the suspect node was uncordoned for its ``SecondTry``. A node gets only one.
+    var secondTryAt: Instant?
     /// True if the node has passed the test of the first maintained node.
     package internal(set) var isTested = false
     /// True if the node has failed during or after its steps. This stays true after a repair.

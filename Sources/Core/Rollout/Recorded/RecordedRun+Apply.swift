@@ -102,7 +102,12 @@ extension RecordedRun {
         case .verified: if nodes[node]?.hasFailed == true { lastRepairAt = instant }
         case .prepared: preparedNodes.insert(node)
         case .drained, .evacuated: drainedAt[node] = drainedAt[node] ?? instant
-        case .uncordoned: applyUncordon(of: node, at: instant)
+        case .uncordoned:
+            applyUncordon(of: node, at: instant)
+            // However the try ends, the node needs its cordon again.
+            if nodes[node]?.isSuspected == true {
+                update(node, at: instant) { ($0.secondTryAt, $0.mayBeCordoned) = (instant, true) }
+            }
         case .skipRequested(_, let who, _) where nodes[node] == nil: requestSkip(ofTask: node, by: who)
         case .skipRequested(_, let who, .some(true)): requestPermanentSkip(of: node, by: who)
         case .skipRequested(_, let who, _): requestSkip(of: node, by: who)

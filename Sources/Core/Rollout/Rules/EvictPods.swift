@@ -38,6 +38,12 @@ struct EvictPods: NodeRule {
         let cause = service ?? loss ?? operatorText(among: running, cluster) ?? node.remainingPodsText
         var wait = DrainWaits.drainWait(of: node, for: reason ?? "its last pods", onTimeout: cause, in: run)
         wait.since = request?.since ?? wait.since
+        if progress.leaving.isEmpty, let missing = failingWorkload(among: running, cluster, in: run) {
+            let limit = DurationFormatter.text(run.spec.timeouts.drain)
+            let reason: LocalizableMessage =
+                "\(node.name) is not drained in \(limit): \(StuckPods.text(missing, in: run))"
+            wait.deadline = Wait.Deadline(DrainWaits.drainDeadline(progress, in: run), then: .drifted(reason: reason))
+        }
         if let pull = StuckPods.waitForFailedPull(on: node, cluster, in: run) {
             (wait.reason, wait.since) = (pull.reason, pull.since)
             wait.deadline = [wait.deadline, pull.deadline].compactMap(\.self).min { $0.at < $1.at }
@@ -48,6 +54,17 @@ struct EvictPods: NodeRule {
             wait.recheckAt += [endOfWaitForOtherPods(on: node, in: run)] + (node.wave.firstPodWait?.recheckAt ?? [])
         }
         return .wait(wait, doing: effects)
+    }
+
+    /// Returns a workload whose disruption budget is used up by pods that crash on nodes without maintenance. That is no
+    /// fault of the draining node.
+    private func failingWorkload(
+        among pods: [Pod],
+        _ cluster: WatchedClusterCache,
+        in run: RunView
+    ) -> RunView.MissingReplicas? {
+        pods.lazy.compactMap(\.workload).filter { FailingPods.failingNode(of: $0, in: run) != nil }
+            .compactMap { run.shortfall(of: $0, in: cluster, nodesAreOut: true) }.first
     }
 
     /// Says what has to happen before the node's volumes are free. Nil if they are free, or if a pod that stays has one.

@@ -84,6 +84,7 @@ package struct RunStateMachine: Sendable {
         run.comparison.returnedNodes.trackNotReadyTimes(of: run.nodes.keys, in: run)
         run.session.surprises.lostAPI = LostAPI(seeing: snapshot)
         run.session.surprises.outages.trackAllNodes(in: run)
+        run.session.surprises.controllerManager.track(snapshot, at: run.now)
         PodTracking.trackAllPods(in: &run)
         for node in run.nodes.keys { run.session.cordons.confirm(node, run.recorded, run.cluster) }
         run.session.cordons.checkCordonOwners(in: run)
@@ -92,6 +93,7 @@ package struct RunStateMachine: Sendable {
     private mutating func observe(_ change: ClusterChange) {
         run.session.earlyStarts.invalidateBlockingLimits(after: change, run.cluster)
         PodTracking.trackPods(before: change, in: &run)
+        run.session.surprises.controllerManager.track(change, at: run.now)
         if ClusterCacheUpdates.applyChange(change, in: &run) { run.session.earlyStarts.resumeSearch(at: run.now) }
         switch change {
         case .node(let node):

@@ -59,7 +59,9 @@ extension RunView {
         case .beforeDrainFinished, .afterReturnFinished: session.commands.apply(event)
         case .nodeFailed(_, .draining, _):
             if let cluster { session.surprises.budgets.record(failedDrainOf: node, cluster) }
-        case .podFailed(_, let pod, _): comparison.podTraits.suspect(pod)
+        case .podFailed(_, let pod, _):
+            comparison.podTraits.suspect(pod)
+            comparison.maintainedPods.suspect(pod)
         case .nodeFailed, .nodeSuspected: comparison.returnedNodes.forget(node)
         case .skipped:
             session.cordons.forgetLoss(of: node)

@@ -6,6 +6,7 @@ struct Surprises: Sendable {
     var budgets = ClosedBudgets()
     var members = ReplacedMembers()
     var lostAPI = LostAPI()
+    var controllerManager = ControllerManagerOutage()
 
     /// False if each node has to wait for its own wave, where ``WaitForSurprises`` decides.
     func allowsEarlyStarts(_ cluster: WatchedClusterCache) -> Bool {

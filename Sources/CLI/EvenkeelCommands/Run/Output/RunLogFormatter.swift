@@ -161,6 +161,8 @@ struct RunLogFormatter {
         case .stepRetried(let node, let step, let attempt, let attempts, let reason):
             "\(node): \(step): attempt \(attempt) of \(attempts) failed, and is retried: \(reason)"
         case .verified(let node): "\(node): verified"
+        case .uncordoned(let node) where followed?.run.nodes[node]?.isSuspected == true:
+            "\(node): the pod works on another node; uncordoned to try it here once more"
         case .uncordoned(let node) where undoneNodes.contains(node): "\(node): uncordoned, with its steps undone"
         case .uncordoned(let node) where !isMaintained(node): "\(node): uncordoned without its maintenance"
         case .uncordoned(let node): "\(node): uncordoned, back in service"

@@ -1,0 +1,40 @@
+import ClusterModel
+
+/// Follows the static pods of kube-controller-manager. While none is Ready, an evicted pod gets no replacement, and its
+/// Service keeps sending requests to it.
+struct ControllerManagerOutage: Sendable {
+    private var readyPods: Set<PodID> = []
+    private var since: Instant?
+
+    mutating func track(_ cluster: Cluster, at now: Instant) {
+        update(Set(cluster.pods.lazy.filter(Self.isReadyManager).map(\.id)), at: now)
+    }
+
+    mutating func track(_ change: ClusterChange, at now: Instant) {
+        switch change {
+        case .pod(let pod) where Self.isReadyManager(pod): update(readyPods.union([pod.id]), at: now)
+        case .pod(let pod) where readyPods.contains(pod.id): update(readyPods.subtracting([pod.id]), at: now)
+        case .podGone(let id, _) where readyPods.contains(id): update(readyPods.subtracting([id]), at: now)
+        default: break
+        }
+    }
+
+    /// The checks of a control-plane node in maintenance have their own deadlines.
+    func wait(in run: RunView) -> Wait? {
+        guard let since, run.hasNodesBeforeSteps,
+            !run.session.liveControlPlaneNodes.contains(where: { run.hasHadSteps($0) && !run.isBackInService($0) })
+        else { return nil }
+        let reason: LocalizableMessage = "no kube-controller-manager is Ready"
+        let end = run.deadline(for: run.spec.timeouts.nodeReady, since: since)
+        return Wait(reason, since: since, deadline: Wait.Deadline(end, then: .drifted(reason: reason)))
+    }
+
+    private mutating func update(_ pods: Set<PodID>, at now: Instant) {
+        since = pods.isEmpty ? since ?? (readyPods.isEmpty ? nil : now) : nil
+        readyPods = pods
+    }
+
+    private static func isReadyManager(_ pod: Pod) -> Bool {
+        pod.isMirror && pod.isHealthy && pod.id.name.hasPrefix("kube-controller-manager-")
+    }
+}
