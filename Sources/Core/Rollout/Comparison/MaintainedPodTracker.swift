@@ -44,10 +44,14 @@ struct MaintainedPodTracker: Sendable {
     var newRestarts: [Pod] = []
     /// The broken pods of the baseline whose recovery is not in the journal yet.
     var recoveredPods: Set<UInt32> = []
-    /// The last pod that has made its node a suspect, if it was not Ready then.
+    /// The last pod that has made its node a suspect, if it was not Ready then. A pod that got no sandbox does not
+    /// count, because its workload's code has never run.
     private(set) var unstartedSuspect: PodID?
 
-    mutating func suspect(_ pod: PodID) { unstartedSuspect = entries[pod]?.state == .notReady ? pod : nil }
+    mutating func suspect(_ id: PodID) {
+        let pod = entries[id].flatMap { $0.state == .notReady ? $0.pod : nil }
+        unstartedSuspect = pod?.phase == .running || pod?.startProblem != nil ? id : nil
+    }
 
     /// When the kubelet first reported an error of the pod. Nil while its containers run, because a slow start after
     /// one crash is no crash loop.
