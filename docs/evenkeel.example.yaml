@@ -84,6 +84,7 @@ policy:
   startFirst:                     # single pods start on another node before they stop; empty: where RBAC and the PDB allow it
   checkConnections: true          # true: connections that worked before a maintenance must work afterwards
   watchFirstNode:                 # how long the first node is watched after its last step; empty: 40s for most playbooks
+  alwaysDrain: false              # true: also drain for updates that could be installed in place
   pullImages: true                # true: other nodes pull the images of a last healthy pod before it moves
   waivers:                        # default: none
     - {rule: bare-pod, subject: shop/debug, until: 2099-12-24, reason: nobody needs it after the move}

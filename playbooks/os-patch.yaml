@@ -39,6 +39,9 @@ inputs:
 
 needed: answer_whether_needed updates_from_copy_of_sources
 
+# A node keeps its pods if none of these files is used by a pod, or by a service that pods depend on.
+inPlace: files_of_updates
+
 preflight:
   - name: the package manager works
     run: check_package_manager
@@ -70,10 +73,11 @@ stages:
       - name: install updates
         check: |
           updates_from_kept_files
-          updates_are_installed
+          updates_are_in_effect
         run: |
           updates_from_kept_files
           install_updates record_way_back
+          restart_users_of_replaced_files
           name_newer_updates
         undo: take_updates_back
         timeout: 30m

@@ -36,6 +36,9 @@ inputs:
 # The files of PACKAGES are not on the node yet, so every node may need them.
 needed: test -n "$PACKAGES" || answer_whether_needed updates_from_folder
 
+# A node keeps its pods if none of these files is used by a pod, or by a service that pods depend on.
+inPlace: files_of_updates
+
 preflight:
   - name: the package manager works
     run: check_package_manager
@@ -68,10 +71,11 @@ stages:
       - name: install updates
         check: |
           updates_from_folder
-          updates_are_installed
+          updates_are_in_effect
         run: |
           updates_from_folder
           install_updates record_way_back
+          restart_users_of_replaced_files
         undo: take_updates_back
         timeout: 20m
 

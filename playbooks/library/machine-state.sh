@@ -286,14 +286,16 @@ own_modules() {
 
 # A service is optional if a socket, a timer, D-Bus, a login or another unit starts it on demand. A renamed unit keeps its
 # old name as an alias, so each name has a line. A unit that has done its work at boot has the value `done`.
+# The line `start/NAME` changes with each start of the service.
 running_services() {
   systemctl list-units --type service,socket --state running,listening,exited --plain --no-legend --full | awk '{ print $1 }' |
-    xargs -r -d '\n' systemctl show --property Id,Names,SubState,UnitFileState,TriggeredBy,Triggers,BusName,WantedBy,RequiredBy -- |
-    awk -v RS= -F '\n' '{
+    xargs -r -d '\n' systemctl show --property Id,InvocationID,Names,SubState,UnitFileState,TriggeredBy,Triggers,BusName,WantedBy,RequiredBy -- |
+    awk -v RS= -F '\n' -v boot="$(cat /proc/sys/kernel/random/boot_id)" '{
       split("", unit)
       for (i = 1; i <= NF; i++) { at = index($i, "="); unit[substr($i, 1, at - 1)] = substr($i, at + 1) }
       name = unit["Id"] ~ /socket$/ ? unit["Triggers"] : unit["Id"]
       if (!sub(/\.service$/, "", name) || name ~ / |getty|wait-online/) next
+      if (unit["Id"] ~ /service$/ && unit["SubState"] == "running" && name !~ /^user@/) print "start/" name "\t" boot " " unit["InvocationID"]
       is_wanted = unit["WantedBy"] unit["RequiredBy"] != ""
       is_by_hand = unit["UnitFileState"] ~ /^(disabled|masked)/ && !is_wanted
       is_on_demand = unit["TriggeredBy"] != "" || unit["BusName"] != "" && !is_wanted

@@ -85,8 +85,10 @@ new_core_package() {
   } | awk -v booted="$(boot_time)" '$1 ~ /^[0-9]+$/ && $1 > booted { print $2 " was updated since the last boot" }'
 }
 
-# Finds a kubelet or container runtime that still uses a library or binary which an update has replaced.
+# Finds a kubelet or container runtime that still uses a library or binary which an update has replaced, and what
+# restart_users_of_replaced_files could not restart.
 old_code_in_use() {
+  cat /run/evenkeel-old-code
   grep -lxE 'kubelet|containerd|dockerd|crio' /proc/[0-9]*/comm | cut -d / -f 3 | while read -r process; do
     # Skip processes that run inside a container.
     [ "$(stat -L -c %d:%i "/proc/$process/root")" = "$(stat -L -c %d:%i /)" ] || continue

@@ -61,6 +61,14 @@ planned_updates() (
   while printenv "EVENKEEL_UPDATES_$part"; do part=$((part + 1)); done
 )
 
+# Implements a playbook's `inPlace`: prints the present files of the packages that the plan updates.
+files_of_updates() (
+  [ "${EVENKEEL_UPDATES:-}" = exact ] || { echo "the machine has not listed its updates" >&2; exit 2; }
+  names=$(planned_updates | awk 'NF && $3 != "-" { print $1 }')
+  # shellcheck disable=SC2086  # Each name is one argument.
+  [ -z "$names" ] || "$(package_format)_installed_paths" $names
+)
+
 # Prints the lines of $scratch/offered that the plan allows.
 planned_files() {
   planned_updates | awk -v limit="${EVENKEEL_UPDATES:-}" '

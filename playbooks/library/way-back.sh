@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # packages.sh sets $manager, $format and $scratch.
-# evenkeel include=updates.sh,repack.sh,old-kernels.sh
+# evenkeel include=updates.sh,repack.sh,old-kernels.sh,in-place.sh
 # Keeps the package files of an update and of the versions that it replaces, and installs the old ones again after a
 # failure.
 
@@ -136,12 +136,17 @@ updates_from_kept_files() {
 record_way_back() {
   open_kept_folder || return
   awk '$1 != "download" { print $2 }' "$scratch/changes" | without_staying >>$kept/changed
+  # shellcheck disable=SC2046  # Each name is one argument. A new package has no files yet.
+  "${format}_installed_paths" $(awk '$1 != "download" { print $2 }' "$scratch/changes") 2>/dev/null | record_replaced_files
   [ ! -e $kept/before ] || return 0
   uname -r >$kept/kernel
   keep_old_files && "${format}_record_marks" && "${format}_packages" >$kept/part || return
   sync -f $kept
   mv $kept/part $kept/before
 }
+
+# For the `check` of a step that calls install_updates with record_way_back, and then restart_users_of_replaced_files.
+updates_are_in_effect() { updates_are_installed && [ ! -e "$replaced_files" ]; }
 
 # Writes the packages that the step has taken to $scratch/taken, and those that it has brought to $scratch/brought.
 compare_packages() {
@@ -193,7 +198,7 @@ take_updates_back() {
     echo "error: these packages have not gone back: $(cat "$scratch/brought" "$scratch/taken" | list_of_versions)" >&2
     return 2
   fi
-  rm $kept/before $kept/changed
+  rm -f $kept/before $kept/changed "$replaced_files"
   [ -z "$summary" ] || echo "evenkeel-notice: went back to $summary"
 }
 

@@ -121,6 +121,12 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/images.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/images.sh" suffix(, 0)
     }},
+    {"library/in-place-checks.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/in-place-checks.sh" suffix(, 0)
+    }},
+    {"library/in-place.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/in-place.sh" suffix(, 0)
+    }},
     {"library/k0s-backup.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/k0s-backup.sh" suffix(, 0)
     }},

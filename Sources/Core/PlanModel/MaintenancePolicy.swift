@@ -22,6 +22,8 @@ package struct MaintenancePolicy: Hashable, Sendable {
     package var rebalance: Bool
     /// Nil in a stored plan that leaves the choice to the config file of its run.
     package var startFirst: StartFirstMode?
+    /// If true, no node is maintained in place.
+    package var alwaysDrain = false
     /// The blocking findings that the user has accepted.
     package var waivers: [Waiver]
 

@@ -21,6 +21,8 @@ package struct Plan: Hashable, Sendable {
     package var controlPlaneNodes: Set<String> = []
     /// The package versions that a run installs. Nil if the machines were not asked, or if the playbook lists none.
     package var updates: PlannedUpdates?
+    /// Nil if the machines were not asked, or if the playbook always drains.
+    package var methods: PlannedMethods?
     package var findings: [Finding]
     package var bounds: WaveAndEvictionLowerBounds
     /// The estimated duration of a run. Nil if it was not computed.
@@ -73,11 +75,22 @@ package struct Plan: Hashable, Sendable {
 
     package var obstacles: [Finding] { findings.filter { $0.severity == .obstacle } }
 
+    /// The waves without the moves from in-place nodes. Those moves only prove that such a node could be drained.
+    package var expectedWaves: [Wave] {
+        guard let inPlace = methods?.inPlaceNodes, !inPlace.isEmpty else { return waves }
+        return waves.map { wave in
+            var wave = wave
+            wave.moves.removeAll { inPlace.contains($0.from) }
+            if wave.moves.isEmpty { wave.budgets = [] }
+            return wave
+        }
+    }
+
     package var totals: PlanTotals {
         PlanTotals(
             waves: waves.count,
             rounds: waves.reduce(0) { $0 + $1.rounds },
-            evictions: waves.reduce(0) { $0 + $1.moves.count },
+            evictions: expectedWaves.reduce(0) { $0 + $1.moves.count },
             nodes: nodes.count
         )
     }

@@ -39,6 +39,11 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case measureNode(node: String)
     /// Find out which of the connections that a node had in use work between its drain and its first step.
     case tryConnections(node: String)
+    /// Look for what keeps the cordoned node from being maintained in place.
+    case inspectFileUsers(node: String)
+    /// Let the probe pod of a drained node hold a connection during the node's steps.
+    case startWitness(node: String)
+    case endWitness(node: String)
     /// Let the step that waits on this node or in this task make its safety checks again.
     case recheckPermission(name: String)
     /// Test the first maintained node once more, with a probe pod and with connections to its pods.
@@ -81,6 +86,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case runProbePod = "probe"
         case recordBaseline, retestNode, compareMachine, uncordon, deleteProbePod, reachPods, observeServices
         case measureNode, tryConnections, recheckPermission, runBeforeDrain, runAfterReturn
+        case inspectFileUsers, startWitness, endWitness
         case copyNodeMetadata = "inherit"
         case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, inquire, wake, conclude
     }
@@ -111,7 +117,8 @@ extension RunEffect {
             .undoStep(let node, _), .uncordon(let node), .copyNodeMetadata(let node, _), .evacuate(let node),
             .deleteNode(let node), .runProbePod(let node), .retestNode(let node), .compareMachine(let node),
             .deleteProbePod(let node, _), .measureNode(let node), .tryConnections(let node),
-            .runBeforeDrain(let node), .runAfterReturn(let node):
+            .runBeforeDrain(let node), .runAfterReturn(let node),
+            .inspectFileUsers(let node), .startWitness(let node), .endWitness(let node):
             node
         case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record,
             .inquire, .wake,
@@ -126,7 +133,7 @@ extension RunEffect {
         switch self {
         case .steer, .runTask, .recordBaseline: true
         // These are parts of an action that the journal has already.
-        case .deleteProbePod, .measureNode, .tryConnections: false
+        case .deleteProbePod, .measureNode, .tryConnections, .inspectFileUsers, .startWitness, .endWitness: false
         default: node != nil
         }
     }

@@ -61,6 +61,11 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case findingWaived(node: String, code: String, waiver: String)
     /// The run has cordoned the node.
     case cordoned(node: String)
+    /// The cordoned node keeps its pods during its steps, or is drained after all. Only a node that might have kept its
+    /// pods has this event. A drain can also follow steps that ran in place.
+    case methodChosen(node: String, method: MaintenanceMethod, reason: LocalizableMessage)
+    /// The node has shown something about the in-place method, for all nodes of its kind.
+    case inPlaceProofAdvanced(node: String, step: InPlaceProof.Step)
     /// The API server has accepted the eviction of the pod.
     case evictionAdmitted(node: String, pod: PodID, uid: String)
     /// The pod was deleted in spite of its PDBs. `waiver` describes the user's permission for this.
@@ -189,7 +194,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case readinessRecorded = "measured"
         case ownerHealthRecorded, baselineRecorded, checkSkipped, firstNodeTested, podFailed, nodeSuspected, nodeCleared
         case machineRecorded, machineCompared, baselineExtended, failureExcused, podRestarted, nodeRestored, apiLost
-        case nodeBaselineRecorded, machineReset, findingWaived
+        case nodeBaselineRecorded, machineReset, findingWaived, methodChosen, inPlaceProofAdvanced
         case nodeCommandsBegan, beforeDrainFinished, afterReturnFinished
         case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
             podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
@@ -265,7 +270,8 @@ extension RunEvent {
             .etcdMemberRemoved(let node, _), .evacuated(let node), .readinessRecorded(let node, _),
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
             .podStarted(let node, _), .probeUnavailable(let node, _), .firstNodeTested(let node, _),
-            .podFailed(let node, _, _), .nodeSuspected(let node, _), .apiLost(let node), .nodeCleared(let node, _),
+            .podFailed(let node, _, _), .nodeSuspected(let node, _), .apiLost(let node), .methodChosen(let node, _, _),
+            .inPlaceProofAdvanced(let node, _), .nodeCleared(let node, _),
             .machineRecorded(let node),
             .machineCompared(let node, _, _), .podRestarted(let node, _, _, _), .nodeRestored(let node, _),
             .checkSkipped(_, _, .some(let node)), .undoRequested(let node, _), .nodeBaselineRecorded(let node, _),

@@ -92,6 +92,8 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     package var isWithoutAPI = false
     /// True if a user uncordons the drained node later, so that `afterReturn` runs only then.
     package var awaitsManualUncordon = false
+    /// The nodes that keep their pods if an inspection and the ``InPlaceProof`` allow it.
+    package var inPlaceCandidates: Set<String> = []
     /// Tells which nodes can be the test for which others.
     package var testGroups = TestGroups()
     /// How long further drains wait at most until the cluster shows an uncordoned node as schedulable.

@@ -123,7 +123,7 @@ package struct PlanVerifier: Sendable {
             let found = replay.perform(wave) + orderProblems
             return found.isEmpty ? before?.needlessWaits(in: wave) ?? [] : found
         }
-        return machineViolations(of: plan, at: moment ?? plan.createdAt) + ofWaves
+        return machineViolations(of: plan, at: moment ?? plan.createdAt) + ofWaves + methodViolations(of: plan)
     }
 
     /// Checks one wave on the current cluster.

@@ -28,6 +28,8 @@ extension PlanViolation.NodeViolation: CustomStringConvertible {
     package var description: String {
         switch self {
         case .unknown: "is not in the cluster"
+        case .needsDrain: "is planned in place, but has to be drained"
+        case .inPlaceUnproven: "is planned in place before a drained node of its kind has proven that method"
         case .notChosen: "is not chosen by the campaign"
         case .repeated: "has been serviced before"
         case .notReady: "is not Ready"

@@ -34,6 +34,10 @@ package enum PlanViolation: Hashable, Sendable {
         case externalMaintenance(NodeMaintenanceByOthers)
         /// The node has a pod that is stuck in Terminating, so the drain would never end.
         case stuckPod(PodID)
+        /// The node is planned in place, but the policy, the purpose or a reboot requires its drain.
+        case needsDrain
+        /// The node is planned in place before any node of its kind is drained.
+        case inPlaceUnproven
         /// The replacement node is missing, or is the replaced node itself.
         case noReplacement
         case replacementNotReady

@@ -1,4 +1,5 @@
 package import PlanModel
+package import Rollout
 
 /// What a machine has told over SSH about itself, and about the work that awaits it.
 package struct MachineObservation: Hashable, Sendable {
@@ -22,6 +23,8 @@ package struct MachineObservation: Hashable, Sendable {
     /// Whether a reboot will be due after the updates.
     package var willReboot: Bool?
     package var needsMaintenance = true
+    /// Nil if nothing keeps the node from being maintained in place, or if that was not asked.
+    package var inPlaceObstacle: InPlaceObstacle?
     /// The updates count only when the line after the last one has arrived.
     private var unfinishedList: [PackageUpdate] = []
 

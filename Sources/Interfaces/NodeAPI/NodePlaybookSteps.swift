@@ -6,6 +6,8 @@ package struct NodePlaybookSteps: Sendable {
     package var target: NodeSSHTarget
     /// The scripts that check whether the node needs maintenance. Empty if the node is maintained without such a check.
     package var needed: [String]
+    /// The playbook's `inPlace` script. Nil if the node is always drained.
+    package var inPlace: String?
     /// The playbook's scripts that check the node before a run begins.
     package var preflight: [PlaybookStep] = []
     /// The steps that run before the node is cordoned.

@@ -42,6 +42,7 @@ package struct RunChecks: Sendable {
     package var podNetwork: (any PodNetworkAPI)?
     package var connections: ConnectionChecks
     package var machines: (any MachineInspector)?
+    package var inPlace: (any InPlaceInspector)?
     package var services: [any ServiceObserver]
 
     package init(
@@ -54,6 +55,7 @@ package struct RunChecks: Sendable {
         podNetwork: Choice<any PodNetworkAPI>,
         connections: ConnectionChecks,
         machines: Choice<any MachineInspector>,
+        inPlace: Choice<any InPlaceInspector>,
         services: Choice<[any ServiceObserver]>
     ) {
         self.liveness = liveness.check(named: "liveness")
@@ -65,6 +67,7 @@ package struct RunChecks: Sendable {
         self.podNetwork = podNetwork.check(named: "podNetwork")
         self.connections = connections
         self.machines = machines.check(named: "machines")
+        self.inPlace = inPlace.check(named: "inPlace")
         self.services = services.check(named: "services") ?? []
     }
 
@@ -82,6 +85,7 @@ package struct RunChecks: Sendable {
             podNetwork: .off(because: reason),
             connections: .unsupported,
             machines: .off(because: reason),
+            inPlace: .off(because: reason),
             services: .off(because: reason)
         )
     }

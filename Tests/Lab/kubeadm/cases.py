@@ -16,6 +16,7 @@ from estimates import estimates
 from etcd_fix import etcd_fix
 from etcd_snapshots import etcd_snapshots
 from evenkeel import RIGHTS, Evenkeel
+from in_place import HARMFUL, HARMLESS, in_place
 from in_use import bad_steps_in_use, site_network
 from incidents import incidents
 from kept_settings import kept_settings
@@ -47,6 +48,7 @@ class Case:
 TINY = Shape(1, 1, (OLD, NEW), has_workloads=False)
 SMALL = Shape(1, 2, (OLD, NEW))
 THREE_WORKERS = Shape(1, 3, (OLD,))
+SIX_WORKERS = Shape(1, 6, (OLD,))
 LARGE = Shape(3, 3, (OLD, NEW))
 BARE = Shape(1, 2, (OLD,), has_workloads=False)
 SITE_NETWORK = Shape(1, 2, (OLD,), network=("--vxlan", "--dns-cache", "--nftables", "--dual-stack"))
@@ -75,6 +77,8 @@ CASES = [
         Case(f"broken-{name}-without-probe", SMALL, partial(broken_node, damage, "75s"), WITHOUT_PROBE)
         for name, damage in DAMAGES.items()
     ),
+    Case("in-place", SIX_WORKERS, partial(in_place, HARMLESS), WITH_START_FIRST),
+    Case("not-in-place", SIX_WORKERS, partial(in_place, HARMFUL), WITH_START_FIRST),
     Case("way-back", THREE_WORKERS, way_back),
     Case("bad-steps-cordoned", THREE_WORKERS, partial(bad_steps, BEFORE_UNCORDON, WORKERS)),
     Case("bad-steps-in-service", THREE_WORKERS, partial(bad_steps, AFTER_UNCORDON, WORKERS)),

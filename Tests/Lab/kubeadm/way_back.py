@@ -1,15 +1,13 @@
 """The case about packages that break their node, and the way back from them."""
 
-import subprocess
-import tempfile
 from dataclasses import dataclass, field
-from pathlib import Path
 
 from bad_steps import MARK, changed_nodes
 from checks import expect, expect_equal
 from cluster import CaseError, Cluster, wait_until
 from constants import WORKERS
 from evenkeel import Evenkeel
+from packages import installations, publish_package
 
 NAME = "site-tool"
 OLD_SCRIPT, REBOOT = "the script of the old package", "the reboot"
@@ -55,22 +53,7 @@ PACKAGES = {
 
 
 def publish(cluster: Cluster, version: int, package: BadPackage) -> None:
-    """The source keeps no earlier version."""
-    source = cluster.folder / "site/updates"
-    for old in source.glob(f"{NAME}_*"):
-        old.unlink()
-    control = f"Package: {NAME}\nVersion: {version}\nArchitecture: all\nMaintainer: lab\nDescription: a tool\n"
-    files = {"/DEBIAN/control": control, "/DEBIAN/postinst": f"#!/bin/sh\n{package.script}\n", f"/opt/{NAME}": f"{version}\n"}
-    with tempfile.TemporaryDirectory() as work:
-        tree = Path(work) / "package"
-        for path, text in (files | package.files).items():
-            file = tree / path[1:]
-            file.parent.mkdir(parents=True, exist_ok=True)
-            file.write_text(text)
-        (tree / "DEBIAN/postinst").chmod(0o755)
-        subprocess.run(["dpkg-deb", "--root-owner-group", "--build", tree, source], check=True, capture_output=True)
-    index = subprocess.run(["apt-ftparchive", "packages", "."], cwd=source, check=True, capture_output=True)
-    (source / "Packages").write_bytes(index.stdout)
+    publish_package(cluster, NAME, version, package.script, package.files)
 
 
 def way_back(cluster: Cluster, evenkeel: Evenkeel) -> str:
@@ -113,8 +96,7 @@ def run(package: BadPackage, cluster: Cluster, evenkeel: Evenkeel) -> str:
 def expect_way_back(version: int, package: BadPackage, cluster: Cluster, evenkeel: Evenkeel) -> str:
     evenkeel.plan("maintenance", *WORKERS, "--max-out", "2", "--ssh", playbook="os-patch")
     log = run(package, cluster, evenkeel)
-    installed = f"grep -c 'upgrade {NAME}:all 1 {version}$' /var/log/dpkg.log || :"
-    counts = {node: int(cluster.ssh(node, installed)) for node in cluster.workers}
+    counts = installations(cluster, NAME, version)
     harmed = [node for node, count in counts.items() if count]
     cordoned = [node for node in cluster.nodes if cluster.is_cordoned(node)]
     if package.repair:

@@ -16,6 +16,8 @@ struct JoinedPlaybookTests {
         "one.yaml": "{inputs: {A: {default: one}}, steps: [{name: one, run: x}]}",
         "two.yaml": "{inputs: {A: {default: two}}, steps: [{name: two, run: x}]}",
         "a-and-b.yaml": "include: [a.yaml, b.yaml]",
+        "light.yaml": "{inPlace: files-l, steps: [{name: light, run: x}]}",
+        "lighter.yaml": "{inPlace: files-r, steps: [{name: lighter, run: x}]}",
     ]
 
     private func playbook(_ keys: String) throws -> Playbook {
@@ -53,6 +55,17 @@ struct JoinedPlaybookTests {
     ])
     func `in an upgrade, no script of a joined playbook skips a node`(keys: String) throws {
         #expect(try playbook(keys).needed.scripts(for: .worker, isUpgrade: true) == [])
+    }
+
+    @Test(arguments: [
+        ("include: [light.yaml]", "files-l"), ("include: [light.yaml, lighter.yaml]", "files-l\nfiles-r"),
+        ("include: [light.yaml, a.yaml]", nil), ("include: [a.yaml, light.yaml]", nil),
+        ("include: [light.yaml]\nsteps: [{name: more, run: x}]", nil),
+        ("include: [light.yaml, a.yaml]\ninPlace: own", "own"),
+    ])
+    func `a playbook works in place only if the files of all its steps are named`(keys: String, script: String?) throws
+    {
+        #expect(try playbook(keys).inPlace == script)
     }
 
     @Test func `an upgrade with one part asks its script`() throws {

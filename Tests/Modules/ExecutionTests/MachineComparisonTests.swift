@@ -70,6 +70,12 @@ struct MachineComparisonTests {
         #expect(comparison.losses.isEmpty == (change != nil))
     }
 
+    @Test(arguments: [("boot-1 b", "restarted"), ("boot-1 a", nil), ("boot-2 b", nil)] as [(String, String?)])
+    func `a service has restarted if it has a new start in the same boot`(after: String, change: String?) {
+        let comparison = MachineComparison(lines: ["before\tstart/ssh\tboot-1 a", "after\tstart/ssh\t\(after)"])
+        #expect(comparison.changes.first?.after == change && comparison.losses.isEmpty)
+    }
+
     @Test(arguments: [("0:0 775", false), ("0:0 777", false), ("0:0 755", true), ("7:0 775", true)])
     func `a hostPath keeps its owner and its permissions`(after: String, isLost: Bool) {
         let comparison = MachineComparison(lines: ["before\thostPath/srv\t0:0 775", "after\thostPath/srv\t\(after)"])

@@ -26,6 +26,7 @@ struct PolicyPropertyTests {
         "checkConnections": ["true", "false"],
         "watchFirstNode": ["0s", "1m"],
         "pullImages": ["true", "false"],
+        "alwaysDrain": ["true", "false"],
         "waivers": [
             "[]", waivers("bare-pod shop/bare", "foreign-cordon w-0", "node-not-ready w-1"),
             waivers("no-room shop/app-0", "impossible-budget shop/app-1", "two-budgets shop/app-0"),

@@ -97,6 +97,8 @@ struct JournalFormatTests {
         .nodeBaselineRecorded(node: "w-1", baseline: nodeBaseline),
         .machineRecorded(node: "w-1"),
         .machineReset(node: "w-1", rebootedFrom: "b"),
+        .methodChosen(node: "w-1", method: .inPlace, reason: "why"),
+        .inPlaceProofAdvanced(node: "w-1", step: .failed(reason: "why")),
         .nodeCommandsBegan(node: "w-1", hasAfterReturn: true),
         .beforeDrainFinished(node: "w-1", report: PlaybookStepResult(name: "c", outcome: .done)),
         .afterReturnFinished(node: "w-1", report: PlaybookStepResult(name: "c", outcome: .done), isCordoned: false),
@@ -209,6 +211,8 @@ struct JournalFormatTests {
             #"{"nodeBaselineRecorded":{"baseline":{"offer":{},"paths":[{"acceptsRefusal":false,"destination":{"api":{}},"#
                 + #""sources":[{"probePod":{}}],"test":{"host":"h","kind":"tcp","port":443},"worksElsewhere":false}]},"node":"w-1"}}"#
         case .machineRecorded: #"{"machineRecorded":{"node":"w-1"}}"#
+        case .methodChosen: #"{"methodChosen":{"method":"inPlace","node":"w-1","reason":"why"}}"#
+        case .inPlaceProofAdvanced: #"{"inPlaceProofAdvanced":{"node":"w-1","step":{"failed":{"reason":"why"}}}}"#
         case .machineReset: #"{"machineReset":{"node":"w-1","rebootedFrom":"b"}}"#
         case .nodeCommandsBegan: #"{"nodeCommandsBegan":{"hasAfterReturn":true,"node":"w-1"}}"#
         case .beforeDrainFinished:
@@ -302,6 +306,9 @@ struct JournalFormatTests {
         .reachPods(node: "w-1", pods: []),
         .observeServices,
         .measureNode(node: "w-1"),
+        .inspectFileUsers(node: "w-1"),
+        .startWitness(node: "w-1"),
+        .endWitness(node: "w-1"),
         .tryConnections(node: "w-1"),
         .recheckPermission(name: "w-1"),
         .runBeforeDrain(node: "w-1"),
@@ -343,6 +350,9 @@ struct JournalFormatTests {
         case .deleteProbePod: #"{"deleteProbePod":{"node":"w-1","pod":"shop/web-0"}}"#
         case .reachPods: #"{"reachPods":{"node":"w-1","pods":[]}}"#
         case .tryConnections: #"{"tryConnections":{"node":"w-1"}}"#
+        case .inspectFileUsers: #"{"inspectFileUsers":{"node":"w-1"}}"#
+        case .startWitness: #"{"startWitness":{"node":"w-1"}}"#
+        case .endWitness: #"{"endWitness":{"node":"w-1"}}"#
         case .measureNode: #"{"measureNode":{"node":"w-1"}}"#
         case .recheckPermission: #"{"recheckPermission":{"name":"w-1"}}"#
         case .runBeforeDrain: #"{"runBeforeDrain":{"node":"w-1"}}"#

@@ -7,7 +7,7 @@ struct MachineScript {
 
     /// The files of `library/` that a script needs.
     enum Library {
-        case boot, preflight, connections, wayBack
+        case boot, preflight, connections, wayBack, inPlace
 
         fileprivate var files: [String] {
             switch self {
@@ -18,6 +18,7 @@ struct MachineScript {
             case .connections:
                 ["connections", "connections-in-use", "files", "services", "preflight"]
                     + ["pod-environment", "own-servers", "etcd", "kubeadm", "static-pods", "self-updates"]
+            case .inPlace: ["in-place", "in-place-checks", "reboot", "machine-state", "connections"]
             case .wayBack: PlaybookShellLibrary.names(withNeedsOf: "way-back")
             }
         }

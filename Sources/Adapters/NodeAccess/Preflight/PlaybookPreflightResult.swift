@@ -45,8 +45,8 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     package private(set) var items: [RequiredArtifact] = []
     /// True if the playbook's `needed` script reported that there is nothing to do. The remaining checks were skipped.
     package var needsNoMaintenance: Bool { !observation.needsMaintenance }
-    /// What the machine has told for the estimate of the run's length.
-    package internal(set) var observation = MachineObservation()
+    /// What the machine has told for its method, and for the estimate of the run's length.
+    package var observation = MachineObservation()
 
     package init(_ findings: Finding...) { self.findings = findings }
 

@@ -167,6 +167,7 @@ struct ManualDrain: Sendable {
             podNetwork: .off(because: unchanged),
             connections: .unsupported,
             machines: .off(because: unchanged),
+            inPlace: .off(because: unchanged),
             services: .off(because: unchanged)
         )
     }

@@ -158,6 +158,7 @@ struct RunLauncher: Sendable {
             podNetwork: .init(backend.podNetwork, orOffBecause: "only Kubernetes has it"),
             connections: connectionChecks(for: run, at: context, over: tester),
             machines: .on(shell),
+            inPlace: .on(SSHInPlaceInspector(shell)),
             services: .on(observers.all + externalAddresses(of: backend))
         )
         let executor = makeExecutor(run, with: files, without: unreached, at: context, shell, checks) {

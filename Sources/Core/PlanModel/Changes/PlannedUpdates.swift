@@ -60,6 +60,11 @@ package struct PlannedUpdates: Hashable, Sendable {
         }
     }
 
+    /// The machines with an update that takes full effect only after a reboot.
+    package var rebootingNodes: Set<String> {
+        Set(groups.filter { $0.packages.contains { $0.needsReboot == true } }.flatMap(\.nodes))
+    }
+
     package var byNode: [String: [PackageUpdate]] {
         lists.reduce(into: [:]) { all, list in for node in list.nodes { all[node] = list.packages } }
     }

@@ -40,6 +40,7 @@ struct PlanFilePolicy: Hashable, Codable {
     /// Set if the user has turned start-first on or off.
     var startFirst: Bool?
     var startFirstByDefault: Bool?
+    var alwaysDrain: Bool?
     var waivers: [WaiverEntry]?
 
     init(_ policy: MaintenancePolicy) {
@@ -55,6 +56,7 @@ struct PlanFilePolicy: Hashable, Codable {
         if policy.jobs == .never { keepsJobs = true }
         if !policy.steering { steering = false }
         if policy.rebalance { rebalance = true }
+        if policy.alwaysDrain { alwaysDrain = true }
         if policy.startFirst == .automatic {
             startFirstByDefault = true
         } else {
@@ -64,7 +66,7 @@ struct PlanFilePolicy: Hashable, Codable {
     }
 
     func policy() throws(PlanFileError) -> MaintenancePolicy {
-        MaintenancePolicy(
+        var policy = MaintenancePolicy(
             maxOut: try readLimit(maxOut, at: "policy.maxOut"),
             perZone: try readOptionalLimit(perZone, at: "policy.perZone"),
             pools: try readPools(),
@@ -77,6 +79,8 @@ struct PlanFilePolicy: Hashable, Codable {
             startFirst: startFirst.map { $0 ? .always : .off } ?? (startFirstByDefault == true ? .automatic : nil),
             waivers: try readWaivers()
         )
+        policy.alwaysDrain = alwaysDrain == true
+        return policy
     }
 
     private func readPools() throws(PlanFileError) -> [NodePoolMaxUnavailable] {

@@ -21,6 +21,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var tasks: [BetweenWavesTask]?
     private var controlPlaneNodes: [String]?
     private var updates: PlannedUpdates?
+    private var methods: PlannedMethods?
     private var findings: [PlanFileFinding]
     private var bounds: WaveAndEvictionLowerBounds
     private var estimate: EstimatedDurationRange?
@@ -40,6 +41,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         controlPlaneNodes = plan.controlPlaneNodes.isEmpty ? nil : plan.controlPlaneNodes.sorted()
         versionsWithoutWaves = plan.versionsWithoutWaves.isEmpty ? nil : plan.versionsWithoutWaves.map { "\($0)" }
         updates = plan.updates
+        methods = plan.methods
         findings = plan.findings.map(PlanFileFinding.init)
         bounds = plan.bounds
         estimate = plan.estimate
@@ -61,6 +63,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         case tasks
         case controlPlaneNodes
         case updates
+        case methods
         case findings
         case bounds
         case estimate
@@ -87,6 +90,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         tasks = try container.decodeIfPresent([BetweenWavesTask].self, forKey: .tasks)
         controlPlaneNodes = try container.decodeIfPresent([String].self, forKey: .controlPlaneNodes)
         updates = try container.decodeIfPresent(PlannedUpdates.self, forKey: .updates)
+        methods = try container.decodeIfPresent(PlannedMethods.self, forKey: .methods)
         findings = try container.decodeIfPresent([PlanFileFinding].self, forKey: .findings) ?? []
         // These keys are optional, because a handwritten plan might omit them.
         bounds =
@@ -114,6 +118,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         try container.encodeIfPresent(tasks, forKey: .tasks)
         try container.encodeIfPresent(controlPlaneNodes, forKey: .controlPlaneNodes)
         try container.encodeIfPresent(updates, forKey: .updates)
+        try container.encodeIfPresent(methods, forKey: .methods)
         try container.encode(findings, forKey: .findings)
         try container.encode(bounds, forKey: .bounds)
         try container.encodeIfPresent(estimate, forKey: .estimate)
@@ -153,7 +158,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
             estimate: estimate
         )
         (plan.tasks, plan.controlPlaneNodes) = (tasks ?? [], Set(controlPlaneNodes ?? []))
-        (plan.expectedProgress, plan.updates) = (expectedProgress ?? [], updates)
+        (plan.expectedProgress, plan.updates, plan.methods) = (expectedProgress ?? [], updates, methods)
         for text in versionsWithoutWaves ?? [] {
             guard let version = Version(text) else {
                 throw .value(at: "versionsWithoutWaves", found: text, expected: "a version as v1.35.6")

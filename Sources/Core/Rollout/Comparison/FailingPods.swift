@@ -195,6 +195,11 @@ package enum FailingPods {
         }
         // A database can recover its data for a long time, and an eviction would make it begin again.
         if entry.pod.mountsVolumes { return (since + timeouts.recover, nil) }
+        if run.session.inPlace.isKept(entry.pod, troubledSince: since, in: run) {
+            return (
+                since, end(min(Self.crashTimeout, timeouts.nodeReady), after: afterOutages(since, of: entry, in: run))
+            )
+        }
         return (
             since + min(timeouts.recover, timeouts.drain) / 2,
             end(timeouts.recover, after: afterOutages(since, of: entry, in: run))

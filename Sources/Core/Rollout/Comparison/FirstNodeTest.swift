@@ -40,9 +40,10 @@ struct FirstNodeTest: Sendable {
         var test =
             earlier.flatMap { $0.node == node ? $0 : nil }
             ?? Progress(node: node, wait: WaitDescription(last, since: run.now))
+        let leaving = draining.filter { !InPlaceProof.isExpectedInPlace($0, in: run) }
         let decision =
-            sparePods.bringPod(to: node, from: draining, since: test.wait.since, cluster, in: run)
-            ?? watch(node, besides: draining, cluster, &sparePods, in: run) ?? conclude(&test, cluster, in: run)
+            sparePods.bringPod(to: node, from: leaving, since: test.wait.since, cluster, in: run)
+            ?? watch(node, besides: leaving, cluster, &sparePods, in: run) ?? conclude(&test, cluster, in: run)
         test.wait.reason = decision.wait?.reason ?? last
         progress = test
         return Decision(effects: gone + decision.effects, wait: decision.wait)

@@ -6,7 +6,7 @@ package struct MachineChange: Hashable, Sendable, Codable {
         /// `after` is the reason for the reboot.
         case reboot
         case package
-        /// A service that a step has stopped, disabled or removed.
+        /// A service that a step has restarted, stopped, disabled or removed.
         case service
         /// A part of the Node object, such as a label or an allocatable amount.
         case node
@@ -22,6 +22,10 @@ package struct MachineChange: Hashable, Sendable, Codable {
 
     package init(_ kind: Kind, name: String? = nil, before: String?, after: String?) {
         (self.kind, self.name, self.before, self.after) = (kind, name, before, after)
+    }
+
+    static func restart(of service: String) -> MachineChange {
+        MachineChange(.service, name: service, before: "running", after: "restarted")
     }
 
     /// For example, `package libc6: 2.36-8 -> 2.36-9`.

@@ -41,6 +41,11 @@ package struct MachineComparison: Hashable, Sendable {
                 if old != "" || new != "" { changes.append(MachineChange(kind, before: old, after: new)) }
             } else if kind == "package" {
                 changes.append(MachineChange(.package, name: name, before: old, after: new))
+            } else if kind == "start" {
+                // The first word is the boot ID.
+                guard let old, let new, old != new, old.split(separator: " ").first == new.split(separator: " ").first
+                else { continue }
+                changes.append(.restart(of: name))
             } else if kind == "next-start" {
                 if old == nil, let new { startProblems.append(Loss(code: name, text: new)) }
             } else if let title = Self.suspectKinds[kind] {

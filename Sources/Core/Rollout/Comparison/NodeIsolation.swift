@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Takes a node out of service again that has failed after its uncordon, so that its pods go back to other nodes.
+/// Drains a node that has failed with pods on it: after its uncordon, or in place.
 ///
 /// The failing pods go first, as a ``WorkloadControl``. The node keeps its other pods unless that blames it.
 enum NodeIsolation {
@@ -14,7 +14,8 @@ enum NodeIsolation {
         _ cluster: WatchedClusterCache,
         in run: RunView
     ) -> Decision? {
-        guard progress.hasFailedInService, progress.failure?.phase != .returning, progress.remark == nil else {
+        let hasPods = progress.hasFailedInService || progress.isInPlace && !progress.isUntouched
+        guard hasPods, progress.failure?.phase != .returning, progress.remark == nil else {
             return nil
         }
         var wait = Wait("its pods go back to other nodes", since: progress.phaseStartedAt, deadline: nil)

@@ -27,11 +27,13 @@ enum RestartingPods {
     }
 
     /// The wait for the next restart of a pod, which would show that the restarts go on. One restart is a reason to wait
-    /// only on a node that tests the playbook.
+    /// only on a node that tests the playbook, or has kept its pods.
     static func waitForNextRestart(in run: RunView) -> Wait? {
         guard !run.recorded.restarts.isEmpty, let cluster = run.cluster else { return nil }
         let waits = restartingPods(cluster, in: run).compactMap { entry, times -> Wait? in
-            guard let last = times.last, times.count > 1 || PlaybookTest.nodesBeingTested(in: run).contains(entry.node)
+            let isWatched =
+                run.nodes[entry.node]?.isInPlace == true || PlaybookTest.nodesBeingTested(in: run).contains(entry.node)
+            guard let last = times.last, times.count > 1 || isWatched
             else { return nil }
             let interval = last.since(times.dropLast().last ?? run.nodes[entry.node]?.lastStepEnd ?? last)
             let end = last + min(max(Self.shortestRestartWatch, interval * 2), FailingPods.maxRestartDelay)

@@ -30,9 +30,9 @@ struct SecondTry {
     /// True while the scheduler may place the replica.
     var isOpen: Bool { progress.secondTryAt != nil && !progress.isCordoned }
 
-    /// Uncordons the node. Nil if the control alone has to decide.
+    /// Uncordons the node. Nil if the control alone has to decide. A new pod says nothing about pods that were kept in place.
     func begin() -> Decision? {
-        guard progress.secondTryAt == nil, run.recorded.stopReason == nil, node.ready,
+        guard progress.secondTryAt == nil, !progress.isInPlace, run.recorded.stopReason == nil, node.ready,
             run.comparison.maintainedPods.unstartedSuspect == progress.failedPod, spareReplica != nil
         else { return nil }
         return .wait(wait(until: run.now), doing: [.uncordon(node: node.name)])

@@ -82,7 +82,8 @@ struct SparePods: Sendable {
         in run: RunView
     ) -> [RunEffect] {
         let tried = spareMoves[node, default: []]
-        guard tried.count < limit, EvictionLimits.freeEvictionSlots(in: run) > 0, let liveNode = cluster.node(node)
+        guard tried.count < limit, run.nodes[node]?.isInPlace != true, EvictionLimits.freeEvictionSlots(in: run) > 0,
+            let liveNode = cluster.node(node)
         else { return [] }
         let expected =
             cluster.pods(on: node).filter { !$0.isFinished }
@@ -92,10 +93,14 @@ struct SparePods: Sendable {
         )
         let isMovable = Self.movableTest(for: liveNode, cluster, in: run)
         let waves = run.spec.waves.dropFirst(run.waveIndex).filter { $0.number <= run.spec.lastWave ?? .max }
-        for source in waves.flatMap(\.nodes)
-        where run.nodes[source]?.phase == .pending && !ExternalChanges.isBlockedExternally(source, cluster, in: run) {
-            for pod in cluster.pods(on: source) where !known.contains(pod.workload) && isMovable(pod) {
-                guard liveNode.allocatable.covers(requests + pod.requests) else { continue }
+        for source in waves.flatMap(\.nodes) where !ExternalChanges.isBlockedExternally(source, cluster, in: run) {
+            // A node that will keep its pods gives back only those that a first node has lost.
+            let keepsPods = InPlaceProof.isExpectedInPlace(source, in: run)
+            guard keepsPods || run.nodes[source]?.phase == .pending else { continue }
+            for pod in cluster.pods(on: source) where !keepsPods || run.session.inPlace.isDisplaced(pod) {
+                guard !known.contains(pod.workload), isMovable(pod),
+                    liveNode.allocatable.covers(requests + pod.requests)
+                else { continue }
                 spareMoves[node, default: []].append(pod)
                 return [.evict(node: source, pod: pod.id, uid: pod.uid)]
             }

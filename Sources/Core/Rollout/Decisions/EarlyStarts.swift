@@ -152,7 +152,8 @@ struct EarlyStarts: Sendable {
         func call(_ candidates: some Sequence<String>) {
             for node in candidates {
                 if selected.count == Self.maxEarlyStartCandidates { return }
-                guard run.nodes[node]?.phase == .pending, !isHeld(node), Self.mayStartEarly(node, cluster, in: run)
+                guard run.nodes[node]?.phase == .pending, !isHeld(node), Self.mayStartEarly(node, cluster, in: run),
+                    InPlaceProof.mayStartEarly(node, cluster, in: run)
                 else { continue }
                 if run.comparison.services.backendLosingItsServers(with: selected + [node], in: run) == nil {
                     selected.append(node)
@@ -168,7 +169,7 @@ struct EarlyStarts: Sendable {
     }
 
     private func makePrecheck(for cluster: WatchedClusterCache, in run: RunView) -> QuickDrainBlockerCheck {
-        let draining = run.nodes.filter { [.admitted, .draining].contains($0.value.phase) }.map(\.key)
+        let draining = run.nodes.filter(\.value.mayStillBeDrained).map(\.key)
         return QuickDrainBlockerCheck(
             cluster,
             defaultBudget: run.spec.defaultBudget,

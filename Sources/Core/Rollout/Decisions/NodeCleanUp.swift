@@ -56,6 +56,11 @@ enum NodeCleanUp {
         if let reason = reasonToStayCordoned(node, progress, cluster, in: run) {
             return .record(.leftCordoned(node: node, reason: reason))
         }
+        if progress.isInPlace, !progress.isMaintained,
+            let drain = NodeIsolation.isolate(node, progress, cluster, in: run)
+        {
+            return drain
+        }
         guard progress.isMaintained || progress.isUntouched else { return undoLastStep(on: node, progress, in: run) }
         return awaitFitnessIfNeeded(of: node, cluster, in: run)
             ?? (progress.isMaintained ? run.session.gates.awaitGates(beforeReturnOf: node, in: run) : nil)

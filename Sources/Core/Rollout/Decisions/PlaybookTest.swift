@@ -47,7 +47,7 @@ package enum PlaybookTest {
         return unfinished.filter { missing.contains(testKey(of: $0, in: run)) }
     }
 
-    private static func hasPassed(_ node: String, in run: RunView) -> Bool {
+    static func hasPassed(_ node: String, in run: RunView) -> Bool {
         [.returned, .recovered].contains(run.nodes[node]?.phase) && run.nodes[node]?.changedSteps.isEmpty == false
             && mayTest(node, in: run)
     }
@@ -130,6 +130,7 @@ package enum PlaybookTest {
             return repaired
         }
         return onlyChangedNodes(in: run).first { run.nodes[$0]?.isTested == false }
+            ?? InPlaceProof.trialUnderTest(in: run)
     }
 
     /// The nodes in service that the run watches now, to learn whether the playbook is safe.

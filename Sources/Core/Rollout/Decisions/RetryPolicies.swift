@@ -62,6 +62,8 @@ package enum RetryPolicies {
         case .measureNode: return run.stopReason == nil ? policyBeforeMaintenance(check, in: run) : nil
         case .tryConnections(let node):
             return NodeFitness.hasUntriedConnections(node, in: run) ? policyBeforeMaintenance(check, in: run) : nil
+        case .startWitness(let node):
+            return StartWitness.isDue(on: node, in: run) ? policyBeforeMaintenance(check, in: run) : nil
         case .recheckPermission:
             let end = check.kindSince + (last.timeout ?? run.spec.timeouts.recover)
             return RetryPolicy(interval: .seconds(5), deadline: end, onTimeout: nil)

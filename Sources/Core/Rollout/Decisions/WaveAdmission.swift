@@ -31,7 +31,7 @@ package enum WaveAdmission {
         return DrainAheadOfScheduleCandidates(
             candidates: candidates.filter(isPending),
             cordoned: run.nodes.filter { $0.value.isCordoned || $0.value.phase == .admitted }.map(\.key).sorted(),
-            draining: nodes([.admitted, .draining]),
+            draining: run.nodes.filter(\.value.mayStillBeDrained).keys.sorted(),
             version: run.currentWave?.version,
             remaining: run.spec.waves[run.waveIndex...].flatMap(\.nodes).filter(isPending),
             finishedNodes: Set(nodes([.returned, .recovered]))

@@ -91,6 +91,7 @@ package struct RunCheckpoint: Sendable {
         recentEvents.removeAll { entry in
             if case .podRestarted = entry.event { return end.since(entry.at) >= RecordedRun.restartMemory }
             if entry.event.isNodeBaseline { return false }
+            if case .inPlaceProofAdvanced = entry.event { return false }
             return !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
         // Keep `resumed` events only if nodes have failed, because a resume retries those nodes.

@@ -18,7 +18,7 @@ package struct UnsavedRunEvents: Sendable {
         last = TimestampedRunEvent(at: instant, event: event)
         switch event {
         case .startedEarly, .readinessRecorded, .cordoned, .drained, .machineCompared, .verified, .uncordoned,
-            .recovered, .steered, .nodeBaselineRecorded:
+            .recovered, .steered, .nodeBaselineRecorded, .methodChosen:
             dueAt = dueAt ?? instant + Self.maxDelay
         // A finished step must not be repeated, so it waits only for the events that have arrived with it.
         case .stepFinished: dueAt = instant

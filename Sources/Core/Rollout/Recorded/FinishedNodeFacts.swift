@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 
 /// What later decisions need to know about a node whose wave has ended.
 package struct FinishedNodeFacts: Hashable, Sendable, Codable {
@@ -9,6 +10,8 @@ package struct FinishedNodeFacts: Hashable, Sendable, Codable {
     package var readiness: NodeReadiness?
     /// Nil for a worker.
     var runsControlPlane: Bool?
+    /// Nil for a node that was drained.
+    var isInPlace: Bool?
     /// Like `lastStepEnd`, it is stored with each node, and not in the facts that nodes share.
     package var evictions: Int?
 
@@ -18,6 +21,7 @@ package struct FinishedNodeFacts: Hashable, Sendable, Codable {
         (changedSteps, lastStepEnd, readiness) = (progress.changedSteps, progress.lastStepEnd, progress.readiness)
         (isTested, hasFailed) = (progress.isTested, progress.hasFailed)
         runsControlPlane = progress.runsControlPlane ? true : nil
+        isInPlace = progress.isInPlace ? true : nil
     }
 }
 
@@ -26,5 +30,6 @@ extension NodeProgress {
         (changedSteps, lastStepEnd, readiness) = (facts.changedSteps, facts.lastStepEnd, facts.readiness)
         (isTested, hasFailed) = (facts.isTested, facts.hasFailed)
         runsControlPlane = facts.runsControlPlane == true
+        if facts.isInPlace == true { method = .inPlace }
     }
 }

@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 
 /// The recorded facts about one node in a run. Its phase follows from them, and is never stored.
 package struct NodeProgress: Hashable, Sendable {
@@ -8,7 +9,10 @@ package struct NodeProgress: Hashable, Sendable {
     var stepCount = 0
     /// True if the node's drain was found safe, so that it may be cordoned.
     var isAdmitted = false
+    /// True if the node is ready for its steps: it is empty, or keeps its pods.
     var isDrained = false
+    /// Nil until the run has chosen, and for a node that had no choice.
+    var method: MaintenanceMethod?
     /// True if the node has passed the checks after its last step.
     var isVerified = false
     /// True if the node's maintenance is over: it is uncordoned, or has left service for good.
@@ -145,6 +149,14 @@ package struct NodeProgress: Hashable, Sendable {
     /// True if the node has failed, and is back in service without its steps.
     package var isRolledBack: Bool { phase == .failed && !undoneSteps.isEmpty && isUntouched && !needsUncordon }
 
+    /// True if the node keeps its pods during its steps.
+    package var isInPlace: Bool { method == .inPlace }
+
+    /// True while the cluster must keep room for the node's pods. An in-place node is drained if it fails.
+    var mayStillBeDrained: Bool {
+        [.admitted, .draining].contains(phase) || isInPlace && [.inMaintenance, .verifying].contains(phase)
+    }
+
     package var isSuspected: Bool { failure?.isProvisional == true }
 
     /// True if the run has cordoned the node, or might have done so without seeing the result.
@@ -203,9 +215,10 @@ package struct NodeProgress: Hashable, Sendable {
         case .probeUnavailable: podStartCheck = .awaitsFirstPod
         case .cordoned:
             // A node that is already in maintenance is drained again, because it might have received pods.
-            if phase == .inMaintenance { isDrained = false }
+            if phase == .inMaintenance { (isDrained, method) = (false, method.map { _ in .drain }) }
             (isCordoned, mayBeCordoned) = (true, false)
         case .drained, .evacuated: isDrained = true
+        case .methodChosen(_, let method, _): (self.method, isDrained) = (method, method == .inPlace)
         case .stepFinished(_, let step, let report): finish(step, report, at: instant)
         case .undoing(_, let step): beginUndo(of: step)
         case .undone(_, let step, let report):
@@ -264,6 +277,6 @@ package struct NodeProgress: Hashable, Sendable {
         changedSteps.removeAll { $0 == step }
         undoneSteps.insert(step)
         (stepsDone, stepBegan, rebootedFrom, isVerified) = (step, true, nil, false)
-        (hasFailedInService, failedWorkload) = (false, nil)
+        (hasFailedInService, failedWorkload, method) = (false, nil, method.map { _ in .drain })
     }
 }

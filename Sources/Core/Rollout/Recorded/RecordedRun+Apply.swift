@@ -18,6 +18,7 @@ extension RecordedRun {
         case .podRestarted(let node, let pod, let uid, let count):
             addRestart(of: pod, uid: uid, on: node, count: count, at: instant)
         case .undoRequested(let node, _): beginUndo(of: node, at: instant)
+        case .inPlaceProofAdvanced(let node, let step): inPlaceProofs[node] = step
         case .machineRecorded(let node): machinesToCompare.insert(node)
         case .machineCompared(let node, _, let hasPassed): if hasPassed { machinesToCompare.remove(node) }
         case .machineReset(let node, let bootID): resets[node] = bootID
@@ -102,6 +103,8 @@ extension RecordedRun {
         case .verified: if nodes[node]?.hasFailed == true { lastRepairAt = instant }
         case .prepared: preparedNodes.insert(node)
         case .drained, .evacuated: drainedAt[node] = drainedAt[node] ?? instant
+        // The wait for the choice must not count toward the timeout of a drain.
+        case .methodChosen: nodes[node]?.phaseStartedAt = instant
         case .uncordoned:
             applyUncordon(of: node, at: instant)
             // However the try ends, the node needs its cordon again.

@@ -22,7 +22,9 @@ extension RecordedRun {
 
     /// True if the node is drained, and has steps to undo. Nothing could evict the pods of a node that was back in service.
     package func mayUndoWithoutAPI(_ node: String) -> Bool {
-        guard let progress = nodes[node], progress.isCordoned, !progress.hasFailedInService else { return false }
+        guard let progress = nodes[node], progress.isCordoned, !progress.hasFailedInService, !progress.isInPlace else {
+            return false
+        }
         return spec.returnsNodes && !progress.stepsToUndo.isEmpty && stepWithoutUndo(on: node) == nil
     }
 

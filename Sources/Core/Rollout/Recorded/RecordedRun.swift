@@ -18,6 +18,8 @@ package struct RecordedRun: Sendable {
     package internal(set) var nodeBaselines: [String: NodeBaseline] = [:]
     /// The nodes for which each check was not made. Nil stands for the whole run.
     package internal(set) var skippedChecks: [SkippedCheck: Set<String?>] = [:]
+    /// The last thing that each node has shown about the in-place method.
+    var inPlaceProofs: [String: InPlaceProof.Step] = [:]
     /// The pods that have restarted on maintained nodes, by UID.
     var restarts: [String: PodRestarts] = [:]
     /// When a node that had failed last passed its checks. Only a later step can test the playbook.

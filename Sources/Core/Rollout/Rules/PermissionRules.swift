@@ -54,7 +54,9 @@ struct RequireOwnCordon: PermissionRule {
 
 struct RequireEmptyNode: PermissionRule {
     func decide(on request: PermissionRequest, in run: RunView) -> PermissionRequest.Decision? {
-        guard let node = request.node(in: run), node.ready, let pods = run.podsToLeave(node.name), pods > 0 else {
+        guard let node = request.node(in: run), node.ready, run.nodes[node.name]?.isInPlace != true,
+            let pods = run.podsToLeave(node.name), pods > 0
+        else {
             return nil
         }
         return .refuse(

@@ -76,9 +76,10 @@ struct DeleteProbePods: BackgroundRule {
         let unused = run.comparison.probePods.filter { node, _ in
             let users: [RunEffect] = [
                 .measureNode(node: node), .tryConnections(node: node), .runProbePod(node: node),
-                .retestNode(node: node),
+                .retestNode(node: node), .startWitness(node: node), .endWitness(node: node),
             ]
             return run.session.inFlight.effects(on: node).isDisjoint(with: users)
+                && !StartWitness.keepsProbePod(on: node, in: run)
         }
         var effects: [RunEffect] = []
         for (node, pod) in unused.sorted(by: { $0.key < $1.key }) {

@@ -32,6 +32,7 @@ enum Rules {
     static let background: [any BackgroundRule] = [
         RecordPods(),
         RecordExcuses(),
+        RecordDisturbances(),
         RunAfterReturn(),
         RepeatChecks(),
         DeleteProbePods(),
@@ -55,6 +56,7 @@ enum Rules {
         HaltAfterLastWave(),
         TestOnWorkerFirst(),
         CompleteCanary(),
+        OrderInPlaceProof(),
         RunNextTask(),
         StartWave(),
         WorkOnWave(),
@@ -88,6 +90,7 @@ enum Rules {
         WaitForCordonsOfWave(),
         EvacuateDeadNode(),
         RecordGonePods(),
+        ChooseMethod(),
         KeepPodsForFirstNode(),
         PauseEvictions(),
         EvictPods(),
@@ -99,17 +102,20 @@ enum Rules {
     ]
 
     private static let step: [any NodeRule] = [
+        ConfirmInPlace(),
         WaitForFirstNode(),
         WaitForMaintainedNodes(),
         WaitForServicesBeforeStep(),
         TryConnections(),
         RunBeforeDrain(),
+        StartWitness(),
         WaitForMaintenanceSlot(),
         RunNextStep(),
     ]
 
     private static let verification: [any NodeRule] = [
         WaitForWatch(),
+        EndWitness(),
         CordonFailedNode(),
         KeepCordon(),
         WaitUntilFit(),

@@ -17,6 +17,9 @@ package enum RunInput: Sendable {
     case baselinePlanned(nodes: [String])
     case nodeMeasured(String)
     case probePodCreated(node: String, pod: PodID)
+    /// Nothing that pods depend on uses a file that the steps will replace on this node.
+    case clearedForInPlace(node: String)
+    case witnessStarted(node: String)
     case podsChecked([PodReachability])
     case servicesObserved([ServiceObservation: ServiceObservation.Answer], askedAt: Instant)
     /// The preparation steps of the next task have ended. They might have taken a long time.

@@ -31,6 +31,7 @@ struct RunSession: Sendable {
     var recovery = WorkloadRecovery()
     var commands = NodeCommands()
     var surprises = Surprises()
+    var inPlace = InPlaceSession()
 
     /// Gives an action up, so that no result is expected for it.
     mutating func drop(_ effect: RunEffect) {

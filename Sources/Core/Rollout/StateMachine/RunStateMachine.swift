@@ -56,6 +56,8 @@ package struct RunStateMachine: Sendable {
         case .baselinePlanned(let nodes): run.comparison.baseline.plan(nodes)
         case .nodeMeasured(let node): run.comparison.baseline.recordMeasurement(of: node)
         case .probePodCreated(let node, let pod): run.comparison.probePods[node] = pod
+        case .clearedForInPlace(let node): run.session.inPlace.recordClearance(of: node, at: run.now)
+        case .witnessStarted(let node): run.session.inPlace.recordWitness(on: node)
         case .servicesObserved(let answers, let start): run.comparison.services.track(answers, askedAt: start, in: run)
         case .podsChecked(let answers): PodTracking.track(answers, in: &run)
         case .dropped(let effect): run.session.drop(effect)
@@ -94,6 +96,7 @@ package struct RunStateMachine: Sendable {
         run.session.earlyStarts.invalidateBlockingLimits(after: change, run.cluster)
         PodTracking.trackPods(before: change, in: &run)
         run.session.surprises.controllerManager.track(change, at: run.now)
+        if case .pod(let pod) = change { run.session.inPlace.observe(pod, in: run) }
         if ClusterCacheUpdates.applyChange(change, in: &run) { run.session.earlyStarts.resumeSearch(at: run.now) }
         switch change {
         case .node(let node):

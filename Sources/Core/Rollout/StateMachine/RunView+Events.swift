@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 
 /// Passes the events of the run to the parts of this process's state.
 extension RunView {
@@ -31,6 +32,7 @@ extension RunView {
     }
 
     private mutating func updateSession(of node: String, after event: RunEvent, at instant: Instant) {
+        if !spec.inPlaceCandidates.isEmpty { session.inPlace.apply(event, on: node, in: self) }
         switch event {
         case .startedEarly:
             session.waveStart.startCooldown(in: self)
@@ -40,7 +42,7 @@ extension RunView {
             session.recovery.rememberPods(on: node, recorded, cluster)
             session.stayingPods.forget(node)
             session.stayingPods.track(on: node, recorded, cluster)
-        case .drained, .evacuated:
+        case .drained, .evacuated, .methodChosen(_, .inPlace, _):
             session.earlyStarts.resetDelay()
             session.gates.forgetAnswersOfWaveGates()
         case .stepFinished(_, _, let report), .undone(_, _, let report):

@@ -1,4 +1,5 @@
 package import ClusterModel
+import PlanModel
 
 /// The pods that a run has evicted or deleted.
 package struct EvictionLog: Sendable {
@@ -46,7 +47,7 @@ package struct EvictionLog: Sendable {
             answers[uid, default: []].append((.refused, instant))
             beginDrain(of: node)
         case .podGone(_, _, let uid): answers[uid, default: []].append((.gone, instant))
-        case .drained(let node): beginDrain(of: node)
+        case .drained(let node), .methodChosen(let node, .inPlace, _): beginDrain(of: node)
         case .nodeFailed(let node, .verifying, _), .nodeSuspected(let node, _): failedNodes.insert(node)
         case .nodeCleared(let node, _): failedNodes.remove(node)
         case .uncordoned: lastUncordon = instant

@@ -25,8 +25,10 @@ package struct MachineRecord: Sendable {
         let gone = earlier.filter { old in
             !latest.contains { $0.kind == old.kind && $0.name == old.name && $0.before != $0.after }
         }
-        let waysBack = gone.filter { isWhole || ![.service, .node].contains($0.kind) }
-            .map { MachineChange($0.kind, name: $0.name, before: $0.after, after: $0.before) }
+        let waysBack = gone.filter {
+            (isWhole || ![.service, .node].contains($0.kind)) && $0 != .restart(of: $0.name ?? "")
+        }
+        .map { MachineChange($0.kind, name: $0.name, before: $0.after, after: $0.before) }
         return (finished + earlier.filter { !latest.contains($0) } + latest + waysBack).withoutRepeats
     }
 

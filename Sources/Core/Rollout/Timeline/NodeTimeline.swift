@@ -1,5 +1,6 @@
 package import Availability
 package import ClusterModel
+package import PlanModel
 
 /// When a run did what to one node.
 package struct NodeTimeline: Sendable {
@@ -64,6 +65,8 @@ package struct NodeTimeline: Sendable {
     private var hasWorked = false
     /// True if the run has waited between the steps for so long that a person could step in.
     private var hasWaited = false
+    /// True if the last step ran in place, even if a failure has caused a drain since.
+    private var hasKeptPods = false
     private var hasUndoneLastStep = false
     /// An estimate, such as the end of the previous step.
     private var stepStartedAt: Instant?
@@ -87,6 +90,13 @@ package struct NodeTimeline: Sendable {
     }
     /// True if the node is maintained, or needed nothing.
     package var isDone: Bool { isMaintained || phase == .skipped && skipReason == nil }
+    /// Nil if no step has run on the node, although it needs maintenance.
+    package var method: MaintenanceMethod? {
+        if stepTimes.isEmpty { return isDone && !isMaintained ? .nothing : nil }
+        if hasKeptPods { return .inPlace }
+        return stepTimes.contains { $0.report.bootID != nil } ? .drainAndReboot : .drain
+    }
+
     package var outOfService: Duration { outOfServicePeriods.map(\.interval).duration }
     package func duration(of part: Part) -> Duration { spans.filter { $0.part == part }.map(\.interval).duration }
 
@@ -102,10 +112,12 @@ package struct NodeTimeline: Sendable {
             runsControlPlane = facts.runsControlPlane == true
             restoredEvictions += facts.evictions ?? 0
         case .cordoned: cordon(at: instant, isIsolated: change.failedIn == .verifying)
-        case .drained, .evacuated:
+        case .drained, .evacuated, .methodChosen(_, .inPlace, _):
+            if place.progress.isInPlace, part?.kind == .drain { part?.kind = .service }
             enter(.service, at: instant)
             stepStartedAt = instant
-            if case .drained = event { beginWorkPeriod(at: instant) }
+            if event != .evacuated(node: name) { beginWorkPeriod(at: instant) }
+        case .methodChosen where change.from == .inMaintenance: enter(.drain, at: instant)
         case .rebooting:
             hasWorked = true
             enter(.reboot, at: instant)
@@ -176,7 +188,7 @@ package struct NodeTimeline: Sendable {
     private mutating func add(_ report: PlaybookStepResult, as step: Int, at instant: Instant) {
         let interval = TimeRange(from: stepStartedAt ?? instant, to: instant)
         stepTimes.append(StepTiming(step: step, report: report, interval: interval))
-        (stepStartedAt, hasWorked) = (instant, true)
+        (stepStartedAt, hasWorked, hasKeptPods) = (instant, true, place.progress.isInPlace)
         (hasUndoneLastStep, isUndone) = (report.isUndone == true, false)
         // After failed checks and an undo, the steps run again.
         if part?.kind == .verify { part?.kind = .service }

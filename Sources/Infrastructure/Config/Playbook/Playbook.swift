@@ -7,6 +7,8 @@ package struct Playbook: Codable, Hashable, Sendable {
     /// The parameters that the playbook declares, sorted by name.
     package var inputs: [PlaybookInput]
     package var needed: NeededScripts
+    /// The script that prints the files which the steps replace. Nil if the steps always need a drained node.
+    package var inPlace: String?
     package var stages: [RoleSpecificPlaybookSteps]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration
@@ -137,10 +139,10 @@ package struct NodeNameMentionedInPlaybook: Codable, Hashable, Sendable {
 }
 
 extension Playbook {
-    /// The scripts that `evenkeel plan` may run on a node: `needed`, the preflight checks and the included shell
-    /// functions.
+    /// The scripts that `evenkeel plan` may run on a node: `needed`, `inPlace`, the preflight checks and the included
+    /// shell functions.
     package var planningScripts: [String] {
-        let own = needed.all + stages.flatMap(\.preflight).compactMap(\.run)
+        let own = needed.all + [inPlace].compactMap(\.self) + stages.flatMap(\.preflight).compactMap(\.run)
         return own.isEmpty ? [] : own + functions.map(\.text)
     }
 

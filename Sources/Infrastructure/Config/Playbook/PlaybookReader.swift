@@ -88,6 +88,8 @@ struct PlaybookReader {
         let isJoined = playbook.needed.isJoined || extendsIncludedSteps
         if let ownNeeded { playbook.needed = NeededScripts(ownNeeded) }
         playbook.needed.isJoined = isJoined
+        // An included file knows only what its own steps replace.
+        playbook.inPlace = document["inPlace"].flatMap(reader.script) ?? (extendsIncludedSteps ? nil : playbook.inPlace)
         playbook.stages += ownStages.map(\.stage)
         return playbook
     }

@@ -60,6 +60,7 @@ package struct PlaybookSummary: Encodable, Sendable {
     var nodes: [String]?
     /// The script that decides whether a node needs maintenance, or those of all parts of a joined playbook.
     var needed: String?
+    var inPlace: String?
     var rebootTimeout: String
     var roles: [NodeRoleSteps]
     var once: [ClusterLevelStep]?
@@ -74,6 +75,7 @@ package struct PlaybookSummary: Encodable, Sendable {
         functions = playbook.functions
         nodes = playbook.nodes?.map(\.name)
         needed = playbook.needed.canSkipNodes ? playbook.needed.all.joined(separator: "\n# or\n") : nil
+        inPlace = playbook.inPlace
         rebootTimeout = DurationSyntax.format(playbook.rebootTimeout)
         inputs = playbook.inputs.map {
             Input(
@@ -159,6 +161,10 @@ extension PlaybookSummary {
         if let needed {
             lines += ["", "skips the nodes on which nothing is to be done"]
             if withScripts { lines += needed.split(separator: "\n").map { "  \($0)" } }
+        }
+        if let inPlace {
+            lines += ["", "works in place on the nodes where pods depend on no file that changes"]
+            if withScripts { lines += inPlace.split(separator: "\n").map { "  \($0)" } }
         }
         lines += formatSection("checks that change nothing", \.preflight, withScripts)
         lines += formatSection("before any node leaves service", \.prepare, withScripts)

@@ -101,6 +101,12 @@ extension PolicySettingDefinition {
                     + "and the PDB allow it; --start-first also moves a pod whose PDB allows no eviction."
             )
         ),
+        PolicySettingDefinition(
+            "alwaysDrain",
+            \.alwaysDrain,
+            .toggle,
+            Flag("always-drain", of: [.plan], "Drain every node, also for updates that could be installed in place.")
+        ),
         PolicySettingDefinition("pullImages", \.pullImages, .toggle),
         PolicySettingDefinition("checkConnections", \.checkConnections, .toggle),
         PolicySettingDefinition("watchFirstNode", \.watchFirstNode, PolicyValueParser<Duration>.duration.optional()),

@@ -97,6 +97,8 @@ package struct PolicySettings: Hashable, Sendable {
     /// If true, pods are moved from full nodes to emptier ones after the last node is maintained.
     package var rebalance = false
     package var startFirst = StartFirstMode.automatic
+    /// If true, no node is maintained in place.
+    package var alwaysDrain = false
     /// If true, other nodes pull the images of a workload's last healthy pod before its node is drained.
     package var pullImages = true
     /// If true, a run compares connections to pods and from pods before and after the maintenance.

@@ -9,6 +9,7 @@ struct NodeChecks: Sendable {
     let pods: PodReachCheck
     let gates: GateCheck
     let nextPods: NextPodCheck
+    let inPlace: InPlaceCheck
     let baseline: BaselineRecorder
     let verifier: NodeVerifier
 
@@ -22,6 +23,7 @@ struct NodeChecks: Sendable {
         pods = PodReachCheck(executor, health: health)
         gates = GateCheck(executor, dataOwners: dataOwners)
         nextPods = NextPodCheck(executor)
+        inPlace = InPlaceCheck(executor, probePods: probePods)
         baseline = BaselineRecorder(executor, probePods: probePods, services: services)
         // A new check of a node after its steps is one entry here.
         let afterSteps: [any ReturnCheck] = [machines, NodeOfferCheck(executor)]

@@ -135,10 +135,11 @@ package struct RunLengthEstimator {
         let maxMoves = max(50, Self.maxMovesRead / max(1, plan.waves.count))
         let firstWorkers = plan.firstWorkers(in: cluster, treatsNodesAlike: treatsNodesAlike)
         var result: [TimedWave] = []
-        for (index, wave) in plan.waves.enumerated() {
+        let trials = plan.methods?.trialNodes.filter { roles[$0] == .worker } ?? []
+        for (index, wave) in plan.expectedWaves.enumerated() {
             let nodes = wave.nodes.filter { roles[$0] != nil }
-            let hasFirstWorker = firstWorkers[index] != nil
-            let aloneCount = firstWorkers[index]?.count ?? 0
+            let aloneCount = (firstWorkers[index]?.count ?? 0) + nodes.count(where: trials.contains)
+            let hasFirstWorker = aloneCount > 0
             let parts = nodes.prefix(aloneCount).map { [$0] } + [Array(nodes.dropFirst(aloneCount))]
             for (position, part) in parts.enumerated() where !part.isEmpty {
                 let isAlone = position < aloneCount || part.contains { roles[$0] != .worker }

@@ -6,7 +6,7 @@ import PlanModel
 import Rollout
 import Support
 
-/// Runs the steps of a playbook on a drained node, and their undo scripts.
+/// Runs the steps of a playbook on a cordoned node, and their undo scripts.
 actor StepRunner: RunPart {
     unowned let executor: RunExecutor
     private let guards: StepGuard
@@ -66,10 +66,21 @@ actor StepRunner: RunPart {
         guard run.shouldRunSteps(on: node) else { return [] }
         let wasBegun = run.nodes[node]?.stepBegan == true
         tell(.stepStarted(node: node))
+        var work = job.steps[step]
+        var variables = job.variables(towards: version, from: run.cluster?.node(node)?.kubeletVersion)
+        if run.nodes[node]?.isInPlace == true {
+            // An undo and a reboot both need the drain first. A step asks for permission only after its `check`.
+            (work.undo, variables[ScriptEnvironmentVariables.inPlaceName]) = (nil, "yes")
+            if work.reboot {
+                stepGuard.requestPermission = {
+                    throw PlaybookStepRefusedError(events: InPlaceVerdict.events(beforeRebootOf: node))
+                }
+            }
+        }
         var report = try await scripts.perform(
-            job.steps[step],
+            work,
             of: job,
-            variables: job.variables(towards: version, from: run.cluster?.node(node)?.kubeletVersion),
+            variables: variables,
             rebootedFrom: rebootedFrom,
             guardedBy: guards.stoppingAfterSkip(stepGuard, on: node)
         )

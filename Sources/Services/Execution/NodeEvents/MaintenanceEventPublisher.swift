@@ -1,5 +1,6 @@
 package import BackendAPI
 import ClusterModel
+import PlanModel
 import Rollout
 package import Support
 import Synchronization
@@ -93,7 +94,9 @@ extension RunEvent {
             )
         }
         return switch self {
-        case .cordoned(let node): notice(node, "MaintenanceStarted", "Evenkeel has cordoned the node and drains it")
+        case .cordoned(let node): notice(node, "MaintenanceStarted", "Evenkeel has cordoned the node")
+        case .methodChosen(let node, .inPlace, _):
+            notice(node, "MaintenanceInPlace", "The node keeps its pods during its maintenance")
         case .drained(let node): notice(node, "MaintenanceDrained", "All pods that can move have left the node")
         case .uncordoned(let node): notice(node, "MaintenanceFinished", "Evenkeel has uncordoned the node")
         case .retired(let node): notice(node, "MaintenanceFinished", "The node has left service for good")

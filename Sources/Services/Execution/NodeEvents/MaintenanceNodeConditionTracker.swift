@@ -60,6 +60,15 @@ struct MaintenanceNodeConditionTracker {
             return startTimes[node].map { [condition(.planned, "begins at about \($0.textToTheMinute) or earlier")] }
                 ?? []
         }
+        if progress.isInPlace {
+            let reason = progress.failure?.reason ?? progress.remark
+            return [
+                condition(
+                    .inMaintenance,
+                    reason.map { "the node stays cordoned: \($0)" } ?? "the node is updated in place"
+                )
+            ]
+        }
         if let failure = progress.failure { return failed(while: failure.phase, failure.reason) }
         if let remark = progress.remark { return failed(while: progress.phase, remark) }
         switch progress.phase {

@@ -21,6 +21,7 @@ extension MaintenancePolicy {
             startFirst: settings.startFirst,
             waivers: try settings.waivers.enumerated().map { try $1.waiver(at: $0, of: file) }
         )
+        alwaysDrain = settings.alwaysDrain
     }
 }
 

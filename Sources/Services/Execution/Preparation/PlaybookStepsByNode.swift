@@ -59,6 +59,9 @@ package struct PlaybookStepsByNode: Sendable {
             return job
         }
 
+        let inPlace =
+            plan.hasChoiceOfMethod(with: playbook, on: cluster.wording) && !plan.policy.alwaysDrain
+            ? playbook.inPlace : nil
         for name in plan.nodes where byNode[name] == nil {
             guard let node = cluster.node(name) else {
                 if skipsMissing { continue }
@@ -67,6 +70,7 @@ package struct PlaybookStepsByNode: Sendable {
             let role = PlaybookNodeRole(of: name, firstControlPlaneNode: first, runsAPIServer: servers.contains(name))
             byNode[name] = makeJob(on: target(node), as: role, from: node.kubeletVersion)
             if name != offNode { byNode[name]?.addSteps(of: playbook, for: role, isUpgrade: isUpgrade) }
+            byNode[name]?.inPlace = inPlace
         }
         if plan.hasEtcdSnapshot, playbook.mainLocation == .node, let first {
             byNode[first]?.preflight.append(EtcdSnapshot.preflight)

@@ -50,6 +50,7 @@ extension SSHAccessForPlan {
             try await Self.check(
                 work,
                 through: shell,
+                inspecting: keepsUploads ? [:] : jobs.byNode.filter { $0.value.inPlace != nil },
                 closesConnections: !keepsUploads || work.count > Self.maxKeptConnections
             )
         }
@@ -78,13 +79,23 @@ extension SSHAccessForPlan {
         return zip(versions, [nil] + versions.map(Optional.some)).map { job.variables(towards: $0, from: $1) }
     }
 
+    /// - Parameter inspecting: the nodes whose method a plan has to choose. A run asks right before each node.
     private static func check(
         _ jobs: [NodePreflightChecks],
         through shell: SSHNodeShell,
+        inspecting: [String: NodePlaybookSteps],
         closesConnections: Bool
     ) async throws -> [String: PlaybookPreflightResult] {
         let results = try await jobs.concurrentMap(limit: maxConcurrentChecks) { job in
-            let result = try await shell.preflight(job)
+            var result = try await shell.preflight(job)
+            if var steps = inspecting[job.target.node], !result.needsNoMaintenance,
+                result.observation.willReboot != true
+            {
+                if let packages = result.observation.packages {
+                    steps.variables.merge(UpdateLimit.exact(packages).variables) { $1 }
+                }
+                result.observation.inPlaceObstacle = await SSHInPlaceInspector(shell).obstacle(of: steps)
+            }
             if closesConnections { await shell.closeConnection(job.target) }
             return (job.target.node, result)
         }

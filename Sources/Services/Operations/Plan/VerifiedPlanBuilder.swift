@@ -98,6 +98,12 @@ struct VerifiedPlanBuilder: Sendable {
         plan.updates = PlannedUpdates(
             byNode: estimator.observations.compactMapValues(\.packages).filter { machines.contains($0.key) }
         )
+        if let playbook, plan.hasChoiceOfMethod(with: playbook.playbook, on: cluster.wording) {
+            plan.methods = MethodPlanner(plan, in: cluster, estimator.observations).methods
+            for node in plan.methods?.nodes(where: { $0.method == .drainAndReboot }) ?? [] {
+                estimator.observations[node]?.willReboot = true
+            }
+        }
         let length = estimateLength(of: &plan, with: estimator)
         var notes = try PlanNotes(
             on: plan,

@@ -105,6 +105,10 @@ package struct PreparedRun {
         // What a machine loses shows only after the plan is made, so the settings can waive it later.
         let policy = tryOrLog { try MaintenancePolicy(request.settings.policy, file: request.settingsPath ?? "") }
         outline.waivers += policy?.waivers.filter { $0.rule == .machineCheck } ?? []
+        if !request.settings.policy.alwaysDrain {
+            let candidates = Set(machines.jobs.byNode.filter { $0.value.inPlace != nil && $0.value.logsIn }.keys)
+            outline.inPlaceCandidates = candidates.subtracting(plan.methods?.drainedNodes ?? [])
+        }
         self.spec = outline
         (self.choice, self.poweredOffNode, inputs) = (choice, offNode, work.publicInputs)
         let steps = machines.jobs.byNode.mapValues { job in
@@ -174,6 +178,7 @@ package struct PreparedRun {
         }
         let found = observations.compactMapValues(\.packages)
         run.changes.updates = PlannedUpdates(byNode: found.merging(changes.updates?.byNode ?? [:]) { now, _ in now })
+        run.spec.inPlaceCandidates.subtract(run.changes.updates?.rebootingNodes ?? [])
         run.machines.jobs.limitUpdates(to: run.changes.updates)
         return run
     }

@@ -1,5 +1,6 @@
 import Availability
 import ClusterModel
+import PlanModel
 import Rollout
 
 /// One kind of row of a report, as a CSV table of its own. Times are RFC 3339 in the report's time zone, and an empty
@@ -189,6 +190,7 @@ private struct CSVTableBuilder {
             ("versions_recorded", { flag($0.entry.changes != nil) }), ("kind", { $0.change?.kind.rawValue }),
             ("name", { $0.change?.name }), ("before", { $0.change?.before }), ("after", { $0.change?.after }),
             ("incidents", { $0.entry.incidents?.map(\.description).joined(separator: "; ") }),
+            ("method", { $0.entry.method?.rawValue }),
         ]
         let rows = (report.evidence ?? []).flatMap { entry -> [Row] in
             entry.versions.isEmpty ? [(entry, nil)] : entry.versions.map { (entry, $0) }

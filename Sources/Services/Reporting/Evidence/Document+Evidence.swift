@@ -1,4 +1,5 @@
 import ClusterModel
+import PlanModel
 import Rollout
 
 extension Document {
@@ -84,7 +85,7 @@ extension Document {
 extension NodeEvidence {
     var wasWorkedOn: Bool { [.done, .failed, .unfinished].contains(result) || changes != nil }
     var versions: [MachineChange] { changes?.filter { $0.kind != .reboot } ?? [] }
-    var packageCount: Int? { changes.map { Set($0.compactMap(\.name)).count } }
+    var packageCount: Int? { changes.map { Set($0.filter { $0.kind == .package }.compactMap(\.name)).count } }
 
     /// The kernel before the first maintenance in the run, and after the last one.
     var kernel: (before: String?, after: String?) {
@@ -95,7 +96,10 @@ extension NodeEvidence {
     static let headings = ["Node", "When", "Done by", "Approval", "Result", "Kernel and packages"]
 
     var cells: [ReportText] {
-        let what: [ReportText?] = [.message(work), playbook.map(ReportText.name)]
+        let what: [ReportText?] = [
+            .message(work), playbook.map(ReportText.name),
+            method == .inPlace ? .message(MaintenanceMethod.inPlace.text) : nil,
+        ]
         let approval: ReportText =
             approvals.isEmpty ? "not recorded" : .list(approvals.map { .message($0.text) }, separator: "; ")
         let style: TextStyle = [.done: .good, .notNeeded: .plain, .failed: .bad][result] ?? .warning

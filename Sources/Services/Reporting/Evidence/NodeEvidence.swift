@@ -1,7 +1,7 @@
 import Availability
 package import ClusterModel
 import Foundation
-import PlanModel
+package import PlanModel
 package import Rollout
 
 /// What one run did to one node, or to a machine that is no Node, as an auditor asks for it.
@@ -28,6 +28,8 @@ package struct NodeEvidence: Hashable, Sendable, Codable {
     /// The entry of `maintenance` that has started the run.
     package var schedule: String?
     package var result: Result
+    /// Nil for a machine that is no Node, and if no step has run.
+    package var method: MaintenanceMethod?
     package var reason: LocalizableMessage?
     /// Earlier failures, undos, resets, and the findings that a waiver has accepted. Nil if there are none.
     package var incidents: [LocalizableMessage]?
@@ -40,12 +42,13 @@ extension AvailabilityHistory {
     package func evidence(in period: ReportPeriod, about focus: ReportScope) -> [NodeEvidence] {
         let window = period.interval
         let all = listedRuns(in: window).flatMap { run in
-            run.outcomes.compactMap { node, outcome -> NodeEvidence? in
+            let methods = Dictionary(run.nodeTimelines.map { ($0.name, $0.method) }) { $1 }.compactMapValues(\.self)
+            return run.outcomes.compactMap { node, outcome -> NodeEvidence? in
                 let work = run.timeline.work[node] ?? WorkRecord()
                 let time = work.time ?? TimeRange(from: run.run.startedAt, to: run.run.startedAt)
                 guard focus.includes(node: node), onlyRun != nil || time.start < window.end && time.end >= window.start
                 else { return nil }
-                return NodeEvidence(node, outcome, work, during: time, of: run)
+                return NodeEvidence(node, outcome, work, by: methods[node], during: time, of: run)
             }
         }
         return all.sorted { ($0.node, $0.from, $0.run) < ($1.node, $1.from, $1.run) }
@@ -92,6 +95,7 @@ extension NodeEvidence {
         _ node: String,
         _ outcome: Outcome,
         _ work: WorkRecord,
+        by method: MaintenanceMethod?,
         during time: TimeRange,
         of run: RunAvailabilityData
     ) {
@@ -116,6 +120,7 @@ extension NodeEvidence {
             approvals: session?.approvals ?? [],
             schedule: session?.conditions?.maintenance,
             result: outcome.result,
+            method: method,
             reason: outcome.reason,
             incidents: incidents.isEmpty ? nil : incidents,
             changes: work.machine.changes

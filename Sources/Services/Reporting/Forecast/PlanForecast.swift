@@ -19,7 +19,7 @@ package struct PlanForecast: Hashable, Sendable {
     package private(set) var impacts: [WorkloadID: WorkloadImpact] = [:]
 
     package init(_ plan: Plan, on cluster: Cluster, _ estimates: WaveDurationEstimates) {
-        for wave in plan.waves {
+        for wave in plan.expectedWaves {
             let pods = wave.moves.compactMap { move in cluster.pod(move.pod).map { (pod: $0, move: move) } }
             let groups = Dictionary(grouping: pods) { $0.pod.workload }
             for (workload, moved) in groups {

@@ -124,6 +124,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             expected: expected
         )
         outline.startsWithOneNode = true
+        outline.inPlaceCandidates = plan.methods?.nodes { $0.method == .inPlace || $0.isProof == true } ?? []
         outline.testGroups = TestGroups(PlannedChanges(of: plan, in: input.cluster), nodes: plan.nodes)
         let jobs = plan.nodes.map { name in
             let target = NodeSSHTarget(node: name, ssh: NodeSSHAddress(host: name, port: 22, user: "root"))
@@ -266,8 +267,9 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         guard let node = input.node(target.node) else { return PlaybookStepResult(name: step.name, outcome: .done) }
+        let isInPlace = variables[ScriptEnvironmentVariables.inPlaceName] != nil
         let (end, failure) = mutateCluster { simulatedCluster in
-            simulatedCluster.beginNodeBoundOutages(node)
+            if !isInPlace { simulatedCluster.beginNodeBoundOutages(node) }
             return (
                 simulatedCluster.moment(after: simulatedCluster.times.maintenanceSeconds[node]),
                 simulatedCluster.times.maintenanceFailures[node]

@@ -253,7 +253,7 @@ struct VirtualTimeRun {
             return []
         case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode,
             .awaitScript, .deleteProbePod, .reachPods, .observeServices, .measureNode, .tryConnections,
-            .recheckPermission, .runBeforeDrain, .runAfterReturn:
+            .recheckPermission, .runBeforeDrain, .runAfterReturn, .inspectFileUsers, .startWitness, .endWitness:
             return []
         }
     }

@@ -72,7 +72,7 @@ extension SimulatedWorld {
     /// Records a violation if this script is unsafe to start on the node, regardless of what the run believes.
     ///
     /// - Parameter holder: the name under which the run acquired the Lease.
-    mutating func checkScriptSafety(_ step: PlaybookStep, on node: String, by holder: String?) {
+    mutating func checkScriptSafety(_ step: PlaybookStep, on node: String, by holder: String?, isInPlace: Bool) {
         if preparations.contains(step.name) { return }
         func breach(_ what: String) {
             safetyViolations.append("\(step.name) on \(node) by \(holder ?? "nobody") at \(now): \(what)")
@@ -81,8 +81,8 @@ extension SimulatedWorld {
         guard let seen = nodes[node], !SimulatedSiteCommands.names.contains(step.name) else { return }
         if !seen.unschedulable { return breach("the node is in service") }
         if seen.cordonOwner == nil { breach("somebody else has cordoned the node") }
-        let pods = cluster.snapshot.pods.filter { $0.node == node && !$0.isFinished }
-        if seen.ready, !pods.isEmpty { breach("\(pods.count) pods stand on it") }
+        let pods = cluster.snapshot.pods.filter { $0.node == node && !$0.isFinished && !$0.isDaemon }
+        if seen.ready, !pods.isEmpty, !isInPlace { breach("\(pods.count) pods stand on it") }
         let down = members.filter { $0 != node && nodes[$0]?.ready == false }
         if members.contains(node), seen.ready, !down.isEmpty { breach("\(down.sorted()) are down too") }
     }

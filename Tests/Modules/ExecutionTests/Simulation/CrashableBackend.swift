@@ -272,7 +272,8 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         stepGuard: PlaybookStepPermissionCallbacks
     ) async throws -> PlaybookStepResult {
         let node = target.node
-        if !step.reboot { try await begin(step, on: node, stepGuard) }
+        let isInPlace = variables[ScriptEnvironmentVariables.inPlaceName] != nil
+        if !step.reboot { try await begin(step, on: node, stepGuard, isInPlace: isInPlace) }
         if SimulatedSiteCommands.names.contains(step.name) {
             try await time.sleep(until: time.now + SimulatedSiteCommands.duration)
             return try act { $0.site.run(step.name, variables, isCordoned: $0.nodes[node]?.unschedulable == true) }
@@ -312,8 +313,12 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
     }
 
     /// Starts a script. The process may be suspended between the run's permission and the start.
-    private func begin(_ step: PlaybookStep, on node: String, _ stepGuard: PlaybookStepPermissionCallbacks) async throws
-    {
+    private func begin(
+        _ step: PlaybookStep,
+        on node: String,
+        _ stepGuard: PlaybookStepPermissionCallbacks,
+        isInPlace: Bool = false
+    ) async throws {
         var slow = stepGuard
         slow.requestPermission = {
             try await stepGuard.requestPermission()
@@ -323,7 +328,7 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         let holder = hold.withLock { $0?.holder }
         try act { state in
             try state.checkFencingToken(stepGuard.fencingToken, to: node)
-            state.checkScriptSafety(step, on: node, by: holder)
+            state.checkScriptSafety(step, on: node, by: holder, isInPlace: isInPlace)
         }
     }
 

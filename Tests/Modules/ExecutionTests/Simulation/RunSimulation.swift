@@ -32,6 +32,7 @@ struct RunSimulation {
     var probePods: (any ProbePodAPI)?
     var connectionChecks = ConnectionChecks.unsupported
     var inspector: (any MachineInspector)?
+    var inPlaceInspector: (any InPlaceInspector)?
     var observers: [any ServiceObserver] = []
     /// The steps of the machines that are no Nodes, by machine name.
     var machineJobs: [String: NodePlaybookSteps] = [:]
@@ -206,7 +207,7 @@ struct RunSimulation {
         var checks = RunChecks.ofSimulation()
         checks.gates = gates.map { ObservedGates(gates: $0, backend: ports) }
         (checks.quorum, checks.probePods, checks.connections) = (quorum, probePods, connectionChecks)
-        (checks.machines, checks.services) = (inspector, observers)
+        (checks.machines, checks.inPlace, checks.services) = (inspector, inPlaceInspector, observers)
         return RunExecutor(
             setup,
             control: wrapControl(ports),

@@ -44,6 +44,8 @@ struct SimulatedHarm {
     /// Nil if the step does no harm.
     var fault: Fault?
     var undoHeals = false
+    /// True if the step does nothing to a drained node.
+    var needsRunningPods = false
     /// True while the fault has not begun, although nodes may have the step.
     var isDelayed = false
     fileprivate(set) var trouble: WorkloadTrouble?
@@ -104,6 +106,9 @@ extension SimulatedWorld {
     var harmedNodesInService: [String] { harm.harmedNodes.filter(takesPods).sorted() }
 
     mutating func noteStep(on node: String) {
+        if harm.needsRunningPods, !cluster.snapshot.pods.contains(where: { $0.node == node && $0.isEvictable }) {
+            return
+        }
         harm.nodesWithStep.insert(node)
         if !harm.isDelayed { beginHarm(on: node) }
     }

@@ -197,7 +197,7 @@ struct PlanSummaryRenderer {
         let size: LocalizableMessage =
             largestWaveSize > 1 && plan.waves.count > 1 ? " of up to \(largestWaveSize) nodes" : ""
         // Count the evicted pods that fit on no other node. They stay Pending until their own node is uncordoned.
-        let waiting = plan.waves.lazy.flatMap(\.moves).count { $0.from == $0.to }
+        let waiting = plan.expectedWaves.lazy.flatMap(\.moves).count { $0.from == $0.to }
         let moving = totals.evictions - waiting
         let moves: LocalizableMessage = moving == 1 ? "1 \(terms.pod) moves" : "\(moving) \(terms.pod)s move"
         let waits: LocalizableMessage =

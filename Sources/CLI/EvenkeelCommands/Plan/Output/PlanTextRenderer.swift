@@ -41,7 +41,9 @@ struct PlanTextRenderer {
         let head = answer.lines(style) + playbookLines(indent: indent) + estimateLines(indent: indent)
         var parts = [head, obstacles.lines(style), notes.requiredFiles?.lines(style) ?? []]
         parts += effects.screenParagraphs(style)
-        parts.append(PlannedChangesRenderer(plan, notes).lines(style))
+        parts.append(
+            PlannedChangesRenderer(plan, notes).lines(style) + PlannedMethodsRenderer(plan, terms).lines(style)
+        )
         parts += [startFirstLines, acceptedFindingLines, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
         if plan.hasWork, let warning = plan.playbook?.operatorStepWarning {
             parts.append(TextWrapper.lines(style.localize(warning), width: style.textWidth, rest: "    "))
@@ -183,9 +185,10 @@ struct PlanTextRenderer {
     private var boundsAndAssumptions: [String] {
         if !style.isVerbose || plan.waves.isEmpty { return [] }
         let (totals, bounds) = (plan.totals, plan.bounds)
+        let proven = plan.waves.reduce(0) { $0 + $1.moves.count }
         let size =
             "Proven. \(totals.waves.counted("wave")) (no plan can have fewer than \(bounds.waves)), "
-            + "\(totals.rounds.counted("round")) (\(bounds.rounds)), \(totals.evictions.counted("eviction")) "
+            + "\(totals.rounds.counted("round")) (\(bounds.rounds)), \(proven.counted("eviction")) "
             + "(\(bounds.evictions))."
         return [size, assumptions].compactMap(\.self).flatMap {
             TextWrapper.lines(terms.translate($0), width: style.textWidth)

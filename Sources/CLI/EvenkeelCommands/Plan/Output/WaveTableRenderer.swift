@@ -25,7 +25,9 @@ struct WaveTableRenderer {
     ///
     /// - Parameter terms: the words that the orchestrator uses for pods and PDBs, such as "task" in Swarm.
     init(_ plan: Plan, _ terms: PlatformSpecificTerminology, _ style: TextLayoutOptions) {
-        self.plan = plan
+        var expected = plan
+        expected.waves = plan.expectedWaves
+        self.plan = expected
         self.terms = terms
         self.style = style
     }

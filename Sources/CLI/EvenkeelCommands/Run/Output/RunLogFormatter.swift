@@ -129,6 +129,11 @@ struct RunLogFormatter {
         case .deletionAdmitted(let node, let pod, _, let waiver):
             "\(node): \(pod) is deleted in spite of its PDB, as you accepted: \(waiver)"
         case .evictionRefused(let node, let pod, _, let reason, _): "\(node): \(pod) must wait: \(reason)"
+        case .methodChosen(let node, let method, let reason): "\(node): \(method.text): \(reason)"
+        case .inPlaceProofAdvanced(let node, .witnessSurvived):
+            "\(node): the probe pod has kept its connection, so nodes of this kind may keep their pods"
+        case .inPlaceProofAdvanced(let node, .failed(let reason)):
+            "\(node): all nodes of this kind are drained from now on: \(reason)"
         case .drained(let node): "\(node): drained"
         case .rebooting(let node, _, _): "\(node): reboots"
         case .stepFinished(let node, _, let report): step(report, on: node)

@@ -25,6 +25,7 @@ extension Playbook {
         let isJoined = needed.isJoined || other.needed.isJoined
         if !other.needed.all.isEmpty { needed = other.needed }
         needed.isJoined = isJoined
+        inPlace = other.rolesWithSteps.isEmpty ? other.inPlace ?? inPlace : other.inPlace
     }
 
     private mutating func joinKeys(of other: Playbook) {
@@ -32,6 +33,7 @@ extension Playbook {
         rebootTimeout =
             [rebootTimeout, other.rebootTimeout].filter { $0 != Self.defaultRebootTimeout }.max() ?? rebootTimeout
         needed.join(other.needed, ownRoles: rolesWithSteps, otherRoles: other.rolesWithSteps)
+        inPlace = inPlace.flatMap { own in other.inPlace.map { "\(own)\n\($0)" } }
     }
 
     /// Returns the keys in which `other` contradicts this playbook, so that one of the two values would be lost.

@@ -48,6 +48,8 @@ package struct ScriptEnvironmentVariables: Hashable, Sendable {
     package static let machinesName = "MACHINES"
     package static let fromVersionName = "FROM_VERSION"
     package static let targetVersionName = "TARGET_VERSION"
+    /// Set to `yes` for the steps of a node that has kept its pods.
+    package static let inPlaceName = "EVENKEEL_IN_PLACE"
 
     /// Environment variables that the shell or the dynamic loader uses. A playbook input with such a name would change
     /// how scripts run.
