@@ -114,7 +114,8 @@ struct SurpriseTests {
         var machine = StateMachineHarness(pods: .web(on: "a", "b") + [manager]).begun()
         machine.handle(.clusterChanged(.podGone(manager.id, uid: manager.uid)))
         #expect(machine.record(.cordoned(node: "a")).isEmpty)
-        #expect(machine.handle(.clusterChanged(.pod(manager))) == [.eviction(of: "p")])
+        #expect(machine.handle(.clusterChanged(.pod(manager))).isEmpty)
+        #expect(machine.observe(after: .seconds(30)) == [.eviction(of: "p")])
     }
 
     /// `vault-0` was not Ready on `a`, and its replacement is not either.

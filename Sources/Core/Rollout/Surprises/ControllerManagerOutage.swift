@@ -5,6 +5,10 @@ import ClusterModel
 struct ControllerManagerOutage: Sendable {
     private var readyPods: Set<PodID> = []
     private var since: Instant?
+    private var lastOutage: (start: Instant, end: Instant)?
+
+    /// A controller manager is Ready before it leads. The default lease lasts 15 seconds, and its caches fill after that.
+    private static let startupTime: Duration = .seconds(30)
 
     mutating func track(_ cluster: Cluster, at now: Instant) {
         update(Set(cluster.pods.lazy.filter(Self.isReadyManager).map(\.id)), at: now)
@@ -21,15 +25,29 @@ struct ControllerManagerOutage: Sendable {
 
     /// The checks of a control-plane node in maintenance have their own deadlines.
     func wait(in run: RunView) -> Wait? {
-        guard let since, run.hasNodesBeforeSteps,
+        guard since != nil || lastOutage.map({ run.now < $0.end + Self.startupTime }) == true, run.hasNodesBeforeSteps,
             !run.session.liveControlPlaneNodes.contains(where: { run.hasHadSteps($0) && !run.isBackInService($0) })
         else { return nil }
+        guard let since else { return waitForStartup(in: run) }
         let reason: LocalizableMessage = "no kube-controller-manager is Ready"
         let end = run.deadline(for: run.spec.timeouts.nodeReady, since: since)
         return Wait(reason, since: since, deadline: Wait.Deadline(end, then: .drifted(reason: reason)))
     }
 
+    private func waitForStartup(in run: RunView) -> Wait? {
+        guard let (start, end) = lastOutage else { return nil }
+        let stepEnds = run.session.liveControlPlaneNodes.compactMap { run.nodes[$0]?.lastStepEnd }
+        if stepEnds.contains(where: { start < $0 + Self.startupTime }) { return nil }
+        return Wait(
+            "kube-controller-manager is starting",
+            since: end,
+            deadline: nil,
+            recheckAt: [end + Self.startupTime]
+        )
+    }
+
     private mutating func update(_ pods: Set<PodID>, at now: Instant) {
+        if let since, !pods.isEmpty { lastOutage = (since, now) }
         since = pods.isEmpty ? since ?? (readyPods.isEmpty ? nil : now) : nil
         readyPods = pods
     }
