@@ -34,7 +34,7 @@ state_for_pods() {
   # shellcheck disable=SC2046  # Each unit is one argument.
   unit_classes $(systemctl list-units --type service --state active --plain --no-legend --full | awk '{ print $1 }') |
     sed -En 's/^(runtime|dependency) /restart /p'
-  for family in -4 -6; do ip $family route show table all && ip $family rule || :; done 2>/dev/null |
+  for family in -4 -6; do ip $family route show table all || :; ip $family rule || :; done 2>/dev/null |
     sed -E '/ dev (veth|cali|lxc|eni|azv|tap|gke)| table local |^fe80/d; s/ (linkdown|expires [0-9]*sec)//g; s/^/routes - /'
   { firewall_rules 2>/dev/null || :; } | sed 's/^/firewall - /'
 }

@@ -48,7 +48,7 @@ def plan(evenkeel: Evenkeel, name: str) -> dict[str, str]:
 def methods(evenkeel: Evenkeel, cluster: Cluster) -> dict[str, str]:
     """Returns the methods of the last run, from the evidence."""
     entries = json.loads(evenkeel.succeed("report", "--last", "2h", "--evidence", "--output", "json"))["evidence"]
-    last_run = max(entries, key=lambda entry: entry["to"])["run"]
+    last_run = max(entries, key=lambda entry: str(entry["to"]))["run"]
     found = {entry["node"]: entry.get("method", "") for entry in entries if entry["run"] == last_run}
     return {node: found.get(node, "") for node in cluster.workers}
 
@@ -131,7 +131,7 @@ def program_of_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
     container = {
         "name": "app",
         "image": "registry.k8s.io/lab/busybox:1",
-        "command": ["/host/busybox", "sleep", "3600"],
+        "command": ["sh", "-c", "trap exit TERM; /host/busybox sleep 3600 & wait"],
         "volumeMounts": [{"name": "host", "mountPath": "/host"}],
     }
     volume = {"name": "host", "hostPath": {"path": "/usr/lib/for-pod"}}

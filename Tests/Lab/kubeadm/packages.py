@@ -15,7 +15,11 @@ def publish_package(cluster: Cluster, name: str, version: int, script: str, file
     for old in source.glob(f"{name}_*"):
         old.unlink()
     control = f"Package: {name}\nVersion: {version}\nArchitecture: all\nMaintainer: lab\nDescription: a tool\n"
-    own = {"/DEBIAN/control": control, "/DEBIAN/postinst": f"#!/bin/sh\n{script}\n", f"/opt/{name}": f"{version}\n"}
+    own: dict[str, str | Path] = {
+        "/DEBIAN/control": control,
+        "/DEBIAN/postinst": f"#!/bin/sh\n{script}\n",
+        f"/opt/{name}": f"{version}\n",
+    }
     with tempfile.TemporaryDirectory() as work:
         tree = Path(work) / "package"
         for path, content in {**own, **files}.items():

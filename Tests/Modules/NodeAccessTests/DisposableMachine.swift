@@ -145,6 +145,11 @@ struct DisposableMachine: Sendable {
         return try await shell.perform(PlaybookStep(name: "undo", run: script), on: node.target, variables([:]))
     }
 
+    /// Runs the playbook's `inPlace` script.
+    func filesToReplace() async throws -> PlaybookStepResult {
+        try await shell.perform(PlaybookStep(name: "inPlace", run: playbook.inPlace), on: node.target, variables([:]))
+    }
+
     /// Does what the end of a run does on a machine that has passed.
     func cleanUp() async throws {
         let job = NodePlaybookSteps(target: node.target, steps: [], variables: try variables([:]), rebootTimeout: .zero)

@@ -40,6 +40,8 @@ extension UpdatePlaybookTests {
             try await machine.command(newer + site.makeKernel(3, in: "/source") + site.publish)
             #expect(try await machine.preflight().sortedCodes == ["update-waits"])
             #expect(try await plan(on: machine) == planned)
+            let files = try await machine.filesToReplace().output
+            #expect(files.contains("/usr/bin/tool") && !files.contains("/usr/bin/late"), "\(files)")
             let prepared = try await machine.prepare()
             #expect(prepared.notDone == [] && prepared.noticeLines == [], "\(prepared)")
 
