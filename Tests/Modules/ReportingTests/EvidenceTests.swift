@@ -138,6 +138,26 @@ struct EvidenceTests {
         #expect(Self.report(Self.failedPatch + events, waves: ["a"]).runs.map(\.nodesUndone) == [nil])
     }
 
+    @Test(
+        arguments: [
+            ([], MaintenanceMethod.inPlace),
+            ([.nodeFailed(node: "a", phase: .verifying, reason: "x"), .uncordoned(node: "a")], .inPlace),
+            ([.methodChosen(node: "a", method: .drain, reason: "x"), .drained(node: "a"), stepOfA], .drain),
+        ] as [([RunEvent], MaintenanceMethod)]
+    )
+    func `the method of a node is that of its last step`(later: [RunEvent], method: MaintenanceMethod) {
+        let start: [RunEvent] = [
+            .cordoned(node: "a"), .methodChosen(node: "a", method: .inPlace, reason: "x"), Self.stepOfA,
+        ]
+        #expect(Self.report(start + later, waves: ["a"]).evidence?.map(\.method) == [method])
+    }
+
+    private static let stepOfA = RunEvent.stepFinished(
+        node: "a",
+        step: 0,
+        report: PlaybookStepResult(name: "patch", outcome: .done)
+    )
+
     @Test func `a period has only the work that falls into it`() {
         #expect(Self.night(minutes: 8..<12).evidence?.map(\.node) == ["worker-2"])
     }

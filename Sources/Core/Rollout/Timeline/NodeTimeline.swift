@@ -65,6 +65,7 @@ package struct NodeTimeline: Sendable {
     private var hasWorked = false
     /// True if the run has waited between the steps for so long that a person could step in.
     private var hasWaited = false
+    private var isInPlace = false
     /// True if the last step ran in place, even if a failure has caused a drain since.
     private var hasKeptPods = false
     private var hasUndoneLastStep = false
@@ -113,7 +114,8 @@ package struct NodeTimeline: Sendable {
             restoredEvictions += facts.evictions ?? 0
         case .cordoned: cordon(at: instant, isIsolated: change.failedIn == .verifying)
         case .drained, .evacuated, .methodChosen(_, .inPlace, _):
-            if place.progress.isInPlace, part?.kind == .drain { part?.kind = .service }
+            isInPlace = event != .drained(node: name) && event != .evacuated(node: name)
+            if isInPlace, part?.kind == .drain { part?.kind = .service }
             enter(.service, at: instant)
             stepStartedAt = instant
             if event != .evacuated(node: name) { beginWorkPeriod(at: instant) }
@@ -188,7 +190,7 @@ package struct NodeTimeline: Sendable {
     private mutating func add(_ report: PlaybookStepResult, as step: Int, at instant: Instant) {
         let interval = TimeRange(from: stepStartedAt ?? instant, to: instant)
         stepTimes.append(StepTiming(step: step, report: report, interval: interval))
-        (stepStartedAt, hasWorked, hasKeptPods) = (instant, true, place.progress.isInPlace)
+        (stepStartedAt, hasWorked, hasKeptPods) = (instant, true, isInPlace)
         (hasUndoneLastStep, isUndone) = (report.isUndone == true, false)
         // After failed checks and an undo, the steps run again.
         if part?.kind == .verify { part?.kind = .service }
