@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from benchmark_cluster import BAD_PATCH, prepare, slow_down_reboots
+from benchmark_cluster import BAD_PATCH, LIBRARY_PATCH, prepare, slow_down_reboots
 from benchmark_contenders import CONTENDERS, REBOOT, Contender, Task
 from benchmark_results import Results, Setting
 from benchmark_trial import run_trial
@@ -39,6 +39,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--contenders", nargs="+", choices=names, default=defaults, help="the tools to compare")
     parser.add_argument("--rounds", type=int, default=3, help="how often each tool reboots all workers")
     parser.add_argument("--bad-patches", type=int, default=1, help="how often each tool applies the bad patch")
+    parser.add_argument("--library-patches", type=int, default=0, help="how often each tool updates a library")
     parser.add_argument("--workers", type=int, default=6, help="the number of workers, from 2 to 19")
     parser.add_argument("--limit", type=int, default=2, help="how many workers may be out at once")
     parser.add_argument("--reboot-seconds", type=int, default=0, help="the mean time that a rebooting worker is off")
@@ -47,14 +48,19 @@ def parse_options() -> argparse.Namespace:
         parser.error("--reboot-seconds must be from 0 to 120")
     if not 1 <= options.limit < options.workers <= 19:
         parser.error("--limit must be at least 1 and below --workers, and the lab has at most 19 workers")
-    if min(options.rounds, options.bad_patches) < 0 or options.rounds + options.bad_patches == 0:
-        parser.error("--rounds and --bad-patches must not be negative, and one of them must be at least 1")
+    counts = (options.rounds, options.bad_patches, options.library_patches)
+    if min(counts) < 0 or sum(counts) == 0:
+        parser.error("--rounds, --bad-patches and --library-patches must not be negative, and one of them must be at least 1")
     return options
 
 
-def schedule(contenders: Sequence[Contender], rounds: int, bad_patches: int) -> Iterator[ScheduledTrial]:
+def schedule(contenders: Sequence[Contender], options: argparse.Namespace) -> Iterator[ScheduledTrial]:
     """Each round begins with another contender."""
-    for kind, count, step in (("reboot", rounds, REBOOT), ("bad-patch", bad_patches, BAD_PATCH)):
+    for kind, count, step in (
+        ("reboot", options.rounds, REBOOT),
+        ("library-patch", options.library_patches, LIBRARY_PATCH),
+        ("bad-patch", options.bad_patches, BAD_PATCH),
+    ):
         for index in range(count):
             first = index % len(contenders)
             for contender in (*contenders[first:], *contenders[:first]):
@@ -90,7 +96,7 @@ def run_trials(options: argparse.Namespace, program: Path, folder: Path) -> Resu
     cluster = Cluster(Shape(1, options.workers, (OLD,), has_audit_log=True), folder)
     evenkeel: Evenkeel | None = start_cluster(cluster, program, options.reboot_seconds)
     results = Results(read_setting(cluster, program, options), folder)
-    for name, contender, step, round_number in schedule(contenders, options.rounds, options.bad_patches):
+    for name, contender, step, round_number in schedule(contenders, options):
         evenkeel = evenkeel or start_cluster(cluster, program, options.reboot_seconds)
         logs = folder / name
         try:

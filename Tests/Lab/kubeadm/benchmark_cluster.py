@@ -11,11 +11,14 @@ from ansible_step import install_python
 from bad_steps import MARK, NO_FORWARDING, changed_nodes
 from checks import expect_equal
 from cluster import Cluster, wait_until
+from in_place import ZLIB, offer, on_workers
 
 SLOW_NODE = "worker-2"
 SLOW_NODE_SECONDS = 10
 BAD_PATCH = f"touch {MARK}; {NO_FORWARDING.script}"
 WORKLOAD_KINDS = {"web": "deployment", "db": "statefulset", "cart": "deployment", "solo": "deployment"}
+LIBRARY = "library"
+LIBRARY_PATCH = f"apt-get update; apt-get install --yes --only-upgrade {LIBRARY}"
 
 # The nodes of each workload's pods.
 Placement = dict[str, list[str]]
@@ -37,6 +40,15 @@ def prepare(cluster: Cluster) -> None:
     with ThreadPoolExecutor() as pool:
         list(pool.map(partial(prepare_worker, cluster), cluster.workers))
     wait_until("all workers have rebooted", lambda: not old_boots & boot_ids(cluster))
+
+
+def offer_library_patch(cluster: Cluster) -> None:
+    on_workers(cluster, f"dpkg --purge {LIBRARY}")
+    offer(cluster, LIBRARY, files={f"/usr/lib/{LIBRARY}.so": ZLIB})
+
+
+def expect_library_patch(cluster: Cluster) -> None:
+    expect_equal("versions of the library", set(on_workers(cluster, f"cat /opt/{LIBRARY}")), {"2\n"})
 
 
 def slow_down_reboots(cluster: Cluster, mean_seconds: int) -> None:

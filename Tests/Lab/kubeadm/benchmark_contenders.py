@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from benchmark_cluster import repair
+from benchmark_cluster import LIBRARY_PATCH, repair
 from cluster import HERE, LAB, Cluster
 from constants import WORKERS
 from evenkeel import Evenkeel
@@ -86,6 +86,8 @@ def plan_and_run(options: tuple[str, ...], task: Task) -> Iterator[Started]:
     playbook = task.logs / "patch.yaml"
     if task.step == REBOOT:
         step = ["--playbook", "kernel-reboot", "--input", "FORCE=yes"]
+    elif task.step == LIBRARY_PATCH:
+        step = ["--playbook", "os-patch"]
     else:
         playbook.write_text(f"name: patch\nsteps:\n- name: patch\n  run: {task.step}\n")
         step = ["--playbook", str(playbook)]

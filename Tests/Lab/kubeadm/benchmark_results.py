@@ -6,7 +6,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from statistics import median
 
-from benchmark_contenders import CONTENDERS
+from benchmark_cluster import BAD_PATCH, LIBRARY_PATCH
+from benchmark_contenders import CONTENDERS, REBOOT
 from benchmark_trial import IDLE_SECONDS, Trial
 from checks import REPLICATED_SERVICES
 
@@ -50,20 +51,23 @@ class Results:
         ]
         if setting.reboot_seconds:
             parts.append(f"A worker that reboots is off for {setting.reboot_seconds} s on average.")
-        reboots = [trial for trial in self.trials if not trial.has_bad_patch]
-        bad_patches = [trial for trial in self.trials if trial.has_bad_patch]
+        reboots, library_patches, bad_patches = (
+            [trial for trial in self.trials if trial.step == step] for step in (REBOOT, LIBRARY_PATCH, BAD_PATCH)
+        )
         if reboots:
-            parts += ["A reboot of all workers, as median (range):", reboot_table(reboots)]
+            parts += ["A reboot of all workers, as median (range):", maintenance_table(reboots)]
             parts += ["Each round has its own placement of the pods:", round_table(reboots)]
         if any(trial.estimate for trial in reboots):
             parts += ["Evenkeel's first estimate:", estimate_table(reboots)]
+        if library_patches:
+            parts += ["A library patch on all workers, as median (range):", maintenance_table(library_patches)]
         if bad_patches:
             parts += ["A bad patch:", bad_patch_table(bad_patches)]
         parts += [f"No result: {failure}" for failure in self.failures]
         return "\n\n".join(parts)
 
 
-def reboot_table(trials: Sequence[Trial]) -> str:
+def maintenance_table(trials: Sequence[Trial]) -> str:
     rows = [
         [
             title,

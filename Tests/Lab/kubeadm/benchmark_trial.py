@@ -6,7 +6,17 @@ from dataclasses import dataclass
 
 from bad_steps import changed_nodes
 from benchmark_audit import AuditCounts, AuditLog
-from benchmark_cluster import boot_ids, fewest_evictions, repair, restore_placement, starting_placement
+from benchmark_cluster import (
+    BAD_PATCH,
+    LIBRARY_PATCH,
+    boot_ids,
+    expect_library_patch,
+    fewest_evictions,
+    offer_library_patch,
+    repair,
+    restore_placement,
+    starting_placement,
+)
 from benchmark_contenders import REBOOT, Contender, Started, Task
 from checks import expect, expect_equal
 from client import ServiceCounts
@@ -22,7 +32,8 @@ IDLE_SECONDS = 20
 class Trial:
     contender: str
     round_number: int
-    has_bad_patch: bool
+    # As in `Task`.
+    step: str
     # From the contender's first command to the end of its last.
     seconds: float
     planning_seconds: float
@@ -41,8 +52,10 @@ class Trial:
 
 
 def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
-    cluster, has_bad_patch = task.cluster, task.step != REBOOT
+    cluster, has_bad_patch = task.cluster, task.step == BAD_PATCH
     task.logs.mkdir()
+    if task.step == LIBRARY_PATCH:
+        offer_library_patch(cluster)
     placement = starting_placement(cluster, round_number)
     restore_placement(cluster, placement)
     old_boots = boot_ids(cluster)
@@ -63,12 +76,14 @@ def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
     if has_bad_patch:
         expect(bool(harmed), "no node got the bad patch")
     else:
-        expect_equal("boots that have not ended", old_boots & boot_ids(cluster), set())
+        expect_equal("boots that have not ended", old_boots & boot_ids(cluster), set() if task.step == REBOOT else old_boots)
         expect_equal("cordoned nodes", [node for node in cluster.workers if cluster.is_cordoned(node)], [])
+    if task.step == LIBRARY_PATCH:
+        expect_library_patch(cluster)
     return Trial(
         contender=contender.name,
         round_number=round_number,
-        has_bad_patch=has_bad_patch,
+        step=task.step,
         seconds=seconds,
         planning_seconds=started.planning_seconds,
         seconds_to_first_cordon=audit.time_of_first_cordon() - started_at - started.planning_seconds,
