@@ -75,7 +75,7 @@ package struct Plan: Hashable, Sendable {
 
     package var obstacles: [Finding] { findings.filter { $0.severity == .obstacle } }
 
-    /// The waves without the moves from in-place nodes. Those moves only prove that such a node could be drained.
+    /// The waves with only the evictions that a run expects. Those of an in-place node are planned just as a fallback.
     package var expectedWaves: [Wave] {
         guard let inPlace = methods?.inPlaceNodes, !inPlace.isEmpty else { return waves }
         return waves.map { wave in

@@ -41,7 +41,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
     case tryConnections(node: String)
     /// Look for what keeps the cordoned node from being maintained in place.
     case inspectFileUsers(node: String)
-    /// Let the probe pod of a drained node hold a connection during the node's steps.
+    /// Open a connection from the drained node's probe pod, to see whether the steps cut off running pods.
     case startWitness(node: String)
     case endWitness(node: String)
     /// Let the step that waits on this node or in this task make its safety checks again.

@@ -66,7 +66,7 @@ package enum InPlaceProof {
         return true
     }
 
-    /// True if a later node could gain from what this one proves.
+    /// True if a later node of the same kind and role could skip its drain, once this node has passed.
     static func hasFollower(_ node: String, in run: RunView) -> Bool {
         let groups = run.spec.testGroups
         return run.spec.inPlaceCandidates.contains {

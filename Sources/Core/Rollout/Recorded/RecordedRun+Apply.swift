@@ -103,7 +103,7 @@ extension RecordedRun {
         case .verified: if nodes[node]?.hasFailed == true { lastRepairAt = instant }
         case .prepared: preparedNodes.insert(node)
         case .drained, .evacuated: drainedAt[node] = drainedAt[node] ?? instant
-        // The wait for the choice must not count toward the timeout of a drain.
+        // The drain timeout starts now, because the node may have waited long for its method to be chosen.
         case .methodChosen: nodes[node]?.phaseStartedAt = instant
         case .uncordoned:
             applyUncordon(of: node, at: instant)

@@ -7,7 +7,7 @@ struct ControllerManagerOutage: Sendable {
     private var since: Instant?
     private var lastOutage: (start: Instant, end: Instant)?
 
-    /// A controller manager is Ready before it leads. The default lease lasts 15 seconds, and its caches fill after that.
+    /// kube-controller-manager is Ready before it wins the leader election (15 s by default) and syncs its informers.
     private static let startupTime: Duration = .seconds(30)
 
     mutating func track(_ cluster: Cluster, at now: Instant) {
@@ -23,7 +23,7 @@ struct ControllerManagerOutage: Sendable {
         }
     }
 
-    /// The checks of a control-plane node in maintenance have their own deadlines.
+    /// Nil while a control-plane node is in maintenance: that outage is expected, and the node has its own timeouts.
     func wait(in run: RunView) -> Wait? {
         guard since != nil || lastOutage.map({ run.now < $0.end + Self.startupTime }) == true, run.hasNodesBeforeSteps,
             !run.session.liveControlPlaneNodes.contains(where: { run.hasHadSteps($0) && !run.isBackInService($0) })
