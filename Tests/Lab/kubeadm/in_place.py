@@ -1,6 +1,7 @@
 """The cases about updates that need no drain, and about those that only seem to."""
 
 import json
+import shutil
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -13,6 +14,7 @@ from packages import installations, publish_package
 
 ZLIB = Path("/usr/lib/x86_64-linux-gnu/libz.so.1")
 MARK = "/run/step-runs"
+CUT_NETWORK = 'for port in $(ls /sys/class/net/cni0/brif); do ip link set "$port" nomaster; done'
 
 Scenario = Callable[[Cluster, Evenkeel], str]
 
@@ -95,6 +97,19 @@ def library_of_sshd(cluster: Cluster, evenkeel: Evenkeel) -> str:
     return "in place, and sshd runs the new library"
 
 
+def library_from_folder(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    offer(cluster, "carried", files={"/usr/lib/carried.so": ZLIB})
+    folder = evenkeel.folder / "packages"
+    folder.mkdir()
+    shutil.copy(cluster.folder / "site/updates/carried_2_all.deb", folder)
+    evenkeel.plan("maintenance", *WORKERS, "--ssh", "--input", f"PACKAGES={folder}", playbook="service-reboot")
+    evenkeel.succeed("rehearse", "plan.json")
+    evenkeel.run()
+    expect_one_drain(evenkeel, cluster)
+    expect_equal("versions", set(on_workers(cluster, "cat /opt/carried")), {"2\n"})
+    return "in place"
+
+
 def killed_in_step(cluster: Cluster, evenkeel: Evenkeel) -> str:
     offer(cluster, "slow", f"echo >>{MARK}; sleep 5")
     plan(evenkeel, "slow")
@@ -113,16 +128,25 @@ def killed_in_step(cluster: Cluster, evenkeel: Evenkeel) -> str:
     return "no step ran twice"
 
 
-def library_of_containerd(cluster: Cluster, evenkeel: Evenkeel) -> str:
-    offer_library(cluster, "for-runtime", "containerd")
-    for node, text in plan(evenkeel, "for-runtime").items():
-        expect(text.startswith("drain") and "containerd" in text and "for-runtime.so" in text, f"the plan of {node} is {text}")
+def expect_drains_for_library(service: str, cluster: Cluster, evenkeel: Evenkeel) -> str:
+    name = f"for-{service}"
+    offer_library(cluster, name, service)
+    for node, text in plan(evenkeel, name).items():
+        expect(text.startswith("drain") and f'"{service}' in text and f"{name}.so" in text, f"the plan of {node} is {text}")
     with cluster.client() as seen:
         evenkeel.run()
     expect(all(each.startswith("drain") for each in methods(evenkeel, cluster).values()), "a node was not drained")
-    expect_new_code(cluster, "for-runtime", "containerd")
+    expect_new_code(cluster, name, service)
     expect_no_failed_request(seen)
     return "all nodes were drained"
+
+
+def library_of_containerd(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    return expect_drains_for_library("containerd", cluster, evenkeel)
+
+
+def library_of_kubelet(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    return expect_drains_for_library("kubelet", cluster, evenkeel)
 
 
 def program_of_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
@@ -151,7 +175,7 @@ def program_of_pod(cluster: Cluster, evenkeel: Evenkeel) -> str:
 
 def cut_network(cluster: Cluster, evenkeel: Evenkeel) -> str:
     """The script detaches the running pods from the bridge. New pods work."""
-    offer(cluster, "cutter", 'for port in $(ls /sys/class/net/cni0/brif); do ip link set "$port" nomaster; done')
+    offer(cluster, "cutter", CUT_NETWORK)
     plan(evenkeel, "cutter")
     with cluster.client() as seen:
         evenkeel.run()
@@ -174,8 +198,8 @@ def broken_workload(cluster: Cluster, evenkeel: Evenkeel) -> str:
     return f"{harmed[0]} was drained and rolled back"
 
 
-HARMLESS = (unused_library, library_of_sshd, killed_in_step)
-HARMFUL = (program_of_pod, cut_network, broken_workload, library_of_containerd)
+HARMLESS = (unused_library, library_of_sshd, killed_in_step, library_from_folder)
+HARMFUL = (program_of_pod, cut_network, broken_workload, library_of_containerd, library_of_kubelet)
 
 
 def in_place(scenarios: Sequence[Scenario], cluster: Cluster, evenkeel: Evenkeel) -> str:
