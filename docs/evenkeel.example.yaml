@@ -70,7 +70,7 @@ machines:                         # machines of the control plane that are no No
   - {name: etcd-1, address: 10.20.0.31, role: etcd}    # role: etcd | controller
 
 policy:
-  maxOut: 1                       # N | N% of the cluster's nodes
+  maxOut: 10%                     # N | N% of the cluster's nodes
   perZone:                        # N | N% of each zone's nodes; default: no limit
   pools:                          # default: none
     - {label: pool=gpu, maxOut: 1}
@@ -85,6 +85,7 @@ policy:
   checkConnections: true          # true: connections that worked before a maintenance must work afterwards
   watchFirstNode:                 # how long the first node is watched after its last step; empty: 40s for most playbooks
   alwaysDrain: false              # true: also drain for updates that could be installed in place
+  kexec: false                    # true: reboot by kexec, without the firmware, where that is safe
   pullImages: true                # true: other nodes pull the images of a last healthy pod before it moves
   waivers:                        # default: none
     - {rule: bare-pod, subject: shop/debug, until: 2099-12-24, reason: nobody needs it after the move}

@@ -55,6 +55,7 @@ stages:
       - name: the machine can be upgraded
         run: |
           begin_check_group
+          reuse_unchanged_checks
           run_check 'the packages can be installed' check_packages
           run_check 'the new kubelet would start' 'check_kubelet; try_new_kubelet'
           run_check 'kubeadm accepts the upgrade' check_kubeadm

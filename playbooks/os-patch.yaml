@@ -42,6 +42,11 @@ needed: answer_whether_needed updates_from_copy_of_sources
 # A node keeps its pods if none of these files is used by a pod, or by a service that pods depend on.
 inPlace: files_of_updates
 
+# A new kernel is installed one turn ahead, while the node still serves.
+installAhead: |
+  updates_from_kept_files
+  install_kernel_ahead
+
 preflight:
   - name: the package manager works
     run: check_package_manager

@@ -39,6 +39,11 @@ needed: test -n "$PACKAGES" || answer_whether_needed updates_from_folder
 # A node keeps its pods if none of these files is used by a pod, or by a service that pods depend on.
 inPlace: files_of_updates
 
+# A new kernel is installed one turn ahead, while the node still serves.
+installAhead: |
+  updates_from_folder
+  install_kernel_ahead
+
 preflight:
   - name: the package manager works
     run: check_package_manager

@@ -87,11 +87,12 @@ check_return() {
 
 check_kernel_fallback() {
   # A container has no kernel of its own.
-  [ ! -e /run/systemd/container ] || return 0
+  [ ! -e /run/systemd/container ] || { report_kexec "it is a container" && return; }
   obstacle=$(why_no_trial)
   [ -z "$obstacle" ] || report_warning no-way-back "there is no way back from a new kernel that fails: $obstacle" \
     "have the machine's console at hand"
-  [ ! -e "$trial/kernel" ] || report_warning trial-failed \
+  report_kexec "$obstacle"
+  [ ! -e "$trial/kernel" ] || [ -e "$trial/ahead" ] || [ -e "$trial/unproven" ] || report_warning trial-failed \
     "the kernel $(cat "$trial/kernel") has not passed an earlier trial, so an older one is the default" \
     "the run tries it again; \`sh $trial/end\` gives GRUB its own default"
 }

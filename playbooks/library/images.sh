@@ -112,13 +112,17 @@ sandbox_image() {
     sed -En 's,^ *sandbox(_image)? = "([^/]*[.:][^/]*/[^@]*)"$,\2,p' "$work/containerd.toml" | head -n 1
 }
 
-# For preflight. check_kubeadm reports why the new kubeadm cannot list its images.
-check_images() {
+check_room_for_images() {
   view_packages
   find_runtime
   if [ "$runtime" = containerd ]; then read_containerd_settings; fi
   check_free_space "$(image_folder)" "$FREE_MIB"
   check_image_removal "$(image_folder)"
+}
+
+# For preflight. check_kubeadm reports why the new kubeadm cannot list its images.
+check_images() {
+  check_room_for_images
   check_archives
   check_runtime || return 0
   { unpack_kubeadm "$TARGET_VERSION" && find_kubectl && list_images; } 2>/dev/null || return 0

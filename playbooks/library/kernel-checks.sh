@@ -2,6 +2,8 @@
 # evenkeel include=grub.sh
 # Checks the kernel that the next boot loads, with its boot entry, initramfs and modules.
 
+initrd_listings=/run/evenkeel-initramfs
+
 # Prints nothing if the kernel is not known. A container runs that of its host, whatever its /boot has.
 next_kernel() (
   if find_grub; then grub_entry | entry_kernel; elif [ ! -e /run/systemd/container ]; then newest_kernel; fi
@@ -101,7 +103,7 @@ check_initrd() (
   fix="make it again with \`update-initramfs -u -k $1\` or \`dracut --force --kver $1\`"
   if ! program=$(command -v lsinitramfs || command -v lsinitrd); then
     report_warning initrd-not-checked "$2 is not checked: lsinitramfs and lsinitrd are missing" "install one of them"
-  elif ! files=$("$program" "$2" 2>/dev/null) && ! files=$(first_archive "$2"); then
+  elif ! files=$(list_initrd "$program" "$2"); then
     report_problem initrd-damaged "$2 cannot be unpacked" "$fix"
   elif ! echo "$files" | grep -q squash-root; then
     for module in $(root_disk_modules); do
@@ -116,6 +118,15 @@ check_initrd() (
       report_problem initrd-damaged "$2 has the modules of another kernel" "$fix"
     fi
   fi
+)
+
+# list_initrd PROGRAM FILE: unpacks an unchanged file only once. Only a run makes the directory, as a plan changes nothing.
+list_initrd() (
+  listing=$initrd_listings/$(stat -L -c %d-%i-%s-%.9Z "$2")
+  if [ -s "$listing" ]; then exec cat "$listing"; fi
+  files=$("$1" "$2" 2>/dev/null) || files=$(first_archive "$2") || exit
+  if [ -w $initrd_listings ] && part=$(mktemp "$listing.XXXXXX"); then echo "$files" >"$part" && mv "$part" "$listing"; fi
+  echo "$files"
 )
 
 # The kernel accepts more archives after a compressed one, and lsinitramfs does not.

@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154  # trial-boot.sh sets $trial.
+# shellcheck shell=sh disable=SC2154  # trial-boot.sh and kernel-checks.sh set $trial and $initrd_listings.
 # evenkeel include=kernel-checks.sh,boot-checks.sh
 # Lists what a machine has, so that Evenkeel can compare it before and after each playbook.
 #
@@ -29,15 +29,29 @@ record_machine() {
   # A record without services would hide their loss. Only root can ask systemd on a machine without D-Bus.
   [ "$(id -u)" != 0 ] || systemctl list-units --type service >/dev/null
   rm -rf "$record"
-  [ ! -w /run ] || rm -f /run/evenkeel-undone
+  [ ! -w /run ] || { rm -f /run/evenkeel-undone && mkdir -p "$initrd_listings"; }
   (umask 022 && mkdir -p "$record")
   cp "$record-paths" "$record/paths" 2>/dev/null || :
-  state=$(machine_state)
+  state=$(machine_state) newest=$(newest_kernel)
+  if has_packages_ahead; then
+    state=$(printf '%s\n' "$state" | grep -v ^package/ | sort -u - "$record-ahead/packages") newest=$(cat "$record-ahead/newest")
+  fi
   # The last line of an error reaches the user, and only that of cat names the cause.
   printf '%s\n' "$state" | (umask 077 && cat >"$record/before")
-  newest_kernel >"$record/newest"
+  echo "$newest" >"$record/newest"
   sync "$record/before" "$record/newest" 2>/dev/null || :
   echo recorded
+}
+
+has_packages_ahead() { [ -e "$record-ahead/run" ] && [ "$(cat "$record-ahead/run")" = "$RUN_ID" ]; }
+
+# A kernel that is installed ahead is a change of this run too, so the record gets the packages from before it.
+record_packages_ahead() {
+  ! has_packages_ahead || return 0
+  mkdir -p "$record-ahead"
+  installed_packages >"$record-ahead/packages"
+  newest_kernel >"$record-ahead/newest"
+  echo "$RUN_ID" >"$record-ahead/run"
 }
 
 # Fails if the record is gone, and ends the script if it cannot be read.
@@ -145,6 +159,7 @@ machine_state() {
 machine_versions() {
   printf '%s\t%s\n' kernel "$(uname -r)" system "$(sed -n 's/^PRETTY_NAME=//p' /etc/os-release | tr -d '"')" \
     kubelet "$KUBELET_VERSION" runtime "$RUNTIME_VERSION"
+  [ -e /run/systemd/container ] || date -u -d "@$(last_firmware_boot)" +firmwareBoot%t%F
   # Packages are only for the report, so a damaged database must not cut off the parts that are compared.
   installed_packages || :
 }
@@ -161,7 +176,8 @@ installed_packages() {
 possible_causes() (
   set +e
   firewall_rules
-  sed -e 's/^BOOT_IMAGE=[^ ]* //' -e 's/ panic=10 rd.shell=0 rd.emergency=reboot//' -e 's,^,setting/options of the kernel\t,' /proc/cmdline
+  sed -e 's/^BOOT_IMAGE=[^ ]* //' -e 's/ panic=10 rd.shell=0 rd.emergency=reboot//' -e 's/ evenkeel.firmware_boot=[0-9]*//' \
+    -e 's,^,setting/options of the kernel\t,' /proc/cmdline
   # The settings of the links of pods come and go, and the others here change by themselves.
   find /proc/sys -type f -perm -600 ! -name stat_refresh ! -name ns_last_pid ! -name 'perf_event_max*' ! -name '*_key' \
     ! -name stable_secret ! -path '*/random/*' ! -path '*/neigh/*' ! -path '*/binfmt_misc/*' ! -path '*/sched_domain/*' |

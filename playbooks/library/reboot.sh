@@ -2,6 +2,10 @@
 # Detects whether a reboot is needed, and whether the machine will boot again. This file must not depend on other files,
 # because Evenkeel also calls reboot_reason when it collects facts about a node.
 
+# The boot loaders, and the firmware that only a boot through them applies.
+# shellcheck disable=SC2034  # kexec.sh and way-back.sh read it.
+boot_packages='shim(-.*)?|grub.*|systemd-boot.*|fwupd.*|(linux|kernel)-firmware.*|firmware-.*|.*microcode.*|ucode-.*'
+
 # Prints why the machine needs a reboot, or nothing.
 reboot_reason() (
   set +e
@@ -10,6 +14,7 @@ reboot_reason() (
   for file in /run/reboot-required /var/run/reboot-required /run/reboot-needed; do
     if [ -e $file ]; then echo "$file exists"; exit 0; fi
   done
+  [ ! -e /etc/evenkeel-trial/unproven ] || { echo "the kernel $(uname -r) has booted only by kexec"; exit 0; }
   { newer_kernel; new_kernel; other_default_kernel; new_core_package; old_code_in_use; dnf_wants_reboot; } 2>/dev/null | head -n 1
 )
 

@@ -1,5 +1,5 @@
-# shellcheck shell=sh disable=SC2154  # grub.sh and machine-state.sh set $grub, $grub_folder and $record.
-# evenkeel include=boot-checks.sh,trial-countdown.sh
+# shellcheck shell=sh disable=SC2154  # The included files set $grub, $record and others.
+# evenkeel include=boot-checks.sh,trial-countdown.sh,kexec.sh
 # Boots a new kernel once, while GRUB's default is its own entry of the running one. Evenkeel calls this around each reboot.
 
 # The trial's files are on the root file system, because the new kernel might mount no other.
@@ -20,8 +20,6 @@ why_no_trial() (
   elif [ ! -w "$grub_folder" ] || [ ! -w /etc ]; then echo "$grub_folder or /etc is read-only"
   elif ! "$grub-editenv" "$grub_folder/grubenv" list >/dev/null 2>&1; then echo "$grub_folder/grubenv is damaged"
   elif [ -z "$(flag_file)" ]; then echo "GRUB can write neither to $grub_folder nor to an EFI partition"
-  elif systemctl is-enabled --quiet kexec-load 2>/dev/null && grep -qs '^LOAD_KEXEC=.\?true' /etc/default/kexec; then
-    echo "the machine reboots with kexec"
   elif [ -e /.autorelabel ] || [ -L /system-update ]; then echo "the next boot ends with another reboot"
   else
     known=$(known_kernel)
@@ -147,9 +145,35 @@ keep_old_default() (
 
 end_trial() { [ ! -e $trial/end ] || sh $trial/end; }
 
-# Runs before the last checks. If they find the new kernel broken, a power cut still starts the old one.
+# Runs on a node in service, before its kernel is installed ahead. Prints `ready` if a reset would start the running one.
+begin_install_ahead() {
+  if [ ! -e /run/systemd/container ]; then
+    { [ ! -e $trial/kernel ] || [ -e $trial/ahead ]; } && [ -z "$(why_no_trial)" ] && find_grub || return 0
+    keep_old_default "$(uname -r)"
+    touch $trial/ahead
+  fi
+  record_packages_ahead
+  echo ready
+}
+
+# Checks the new kernel while the node still serves. The later checks then need not unpack its initramfs.
+check_kernel_ahead() {
+  mkdir -p "$initrd_listings"
+  find_grub || return 0
+  next=$(next_kernel)
+  keep_old_default "$next"
+  check_kernel "$next"
+}
+
+# Call this when the kernel of begin_install_ahead is gone again.
+end_install_ahead() {
+  rm -rf "$record-ahead"
+  [ ! -e $trial/ahead ] || end_trial
+}
+
+# prepare_boot [kexec]: runs before the last checks. If they find the new kernel broken, a power cut still starts the old one.
 prepare_boot() {
-  rm -f "$record/booted" "$record/failed"
+  rm -f "$record/booted" "$record/failed" "$record/kexec" $trial/ahead $trial/unproven
   reason=$(reboot_reason)
   if [ -z "$reason" ] && [ -e /run/evenkeel-undone ]; then reason='the undo needs it'; fi
   printf 'reboot\t%s\n' "${reason:-the playbook asks for it}" >>"$record/reboots"
@@ -157,15 +181,20 @@ prepare_boot() {
   # Without GRUB, only a playbook that declares the input is known to mean the newest kernel.
   if find_grub || [ -n "${TRIAL_BOOT:-}" ]; then echo "$next"; fi >"$record/meant"
   [ "$(newest_kernel)" = "$(cat "$record/newest")" ] || check_newest_kernel "$next"
-  if [ -z "$next" ] || [ "$next" = "$(known_kernel)" ]; then
+  no_kexec="kexec needs a trial boot"
+  if [ $# != 0 ] && find_grub; then no_kexec=$(kexec_obstacles | sed -n '1s/^[^ ]* //p'); fi
+  # Even a kernel that is running can fail after a kexec, so it gets a trial too.
+  if [ -z "$next" ] || { [ "$next" = "$(known_kernel)" ] && [ -n "$no_kexec" ]; }; then
     end_trial
   elif obstacle=$(why_no_trial) && [ -n "$obstacle" ]; then
     report_warning no-way-back "there is no way back from the kernel $next: $obstacle" "have the console at hand"
     end_trial
   else
     keep_old_default "$next"
+    [ -n "$no_kexec" ] || touch "$record/kexec"
     echo trial
   fi
+  [ $# = 0 ] || [ -e "$record/kexec" ] || echo "no-kexec ${no_kexec:-kexec needs a trial boot}"
   check_fstab
   check_return "$next"
 }
@@ -173,6 +202,14 @@ prepare_boot() {
 start_trial() {
   find_grub
   write_countdown
+  unload_kernel
+  if [ -e "$record/kexec" ]; then
+    refusal=$(load_next_kernel)
+    # GRUB gets no next_entry, so it starts the old kernel after a failure.
+    if [ -z "$refusal" ]; then sync -f $trial && return; fi
+    rm "$record/kexec"
+    echo "no-kexec $refusal"
+  fi
   flag=$(flag_file)
   "$grub-editenv" "$flag" set next_entry=evenkeel-trial
   sync -f "$flag" $trial
@@ -181,6 +218,7 @@ start_trial() {
 # Afterwards nothing tries the new kernel, and nothing resets the machine. The old kernel stays the default.
 stop_countdown() {
   [ -e $trial_unit ] || return 0
+  [ ! -e "$kexec_loaded" ] || unload_kernel
   systemctl stop evenkeel-trial.service || ! systemctl is-active --quiet evenkeel-trial.service
   if find_grub && flag=$(flag_file) && [ -e "$flag" ]; then
     case $("$grub-editenv" "$flag" list | grep '^next_entry=') in
@@ -194,18 +232,27 @@ stop_countdown() {
   rm -f $trial_link $trial_unit
 }
 
-# Runs at the first login after a reboot. Prints `again` if an earlier call has reported the failure.
+# Runs at the first login after a reboot. Prints `again` if an earlier call has reported the failure, and `retry` if the
+# kernel has yet to be tried through the firmware.
 confirm_boot() {
   stop_countdown
   meant=$(cat "$record/meant" 2>/dev/null || :)
+  reason=$(cat $trial/reason 2>/dev/null) || reason="it had restarted before systemd could write to the disk"
+  if is_kexec_boot; then
+    printf 'reboot\tby kexec\n' >>"$record/reboots"
+  elif [ -e "$record/kexec" ]; then
+    touch "$record/kexec-failed"
+    echo "no-kexec the machine went back after kexec: $reason"
+    if [ "$meant" != "$(uname -r)" ]; then echo retry && return; fi
+  fi
   if [ -z "$meant" ] || [ "$meant" = "$(uname -r)" ]; then
     if is_on_trial; then uname -r >"$record/booted"; fi
+    [ ! -e "$record/kexec-failed" ] || hardware_id >"$kexec_failure"
     return
   fi
   if [ -e "$record/failed" ]; then echo again; fi
   touch "$record/failed"
   if [ -e $trial/kernel ]; then
-    reason=$(cat $trial/reason 2>/dev/null) || reason="it had restarted before systemd could write to the disk"
     report_problem trial-failed "the machine went back to $(uname -r) from the kernel $meant: $reason" \
       "remove the cause or the new kernel, and resume; until then the old one stays the default"
   else
@@ -216,5 +263,13 @@ confirm_boot() {
 # Runs after the node's checks.
 finish_trial() {
   stop_countdown
+  # A maintenance without a reboot proves nothing for a kernel that an earlier run has left on trial.
+  [ ! -e $trial/ahead ] && [ -z "$(find "$record/before" -newer $trial/unproven 2>/dev/null)" ] || return 0
   if is_on_trial; then end_trial; fi
+}
+
+# In place of finish_trial, for a kernel that no such machine has booted through its firmware. reboot_reason reads the file.
+postpone_finish_of_trial() {
+  stop_countdown
+  if is_on_trial; then touch $trial/unproven; fi
 }

@@ -84,6 +84,7 @@ until is_in_service; do
   fi
   sleep 5
 done
-sh "$trial/end" || :
+# Only Evenkeel knows whether this kernel has passed a firmware.
+if grep -q ' evenkeel.firmware_boot=' /proc/cmdline; then touch "$trial/unproven"; else sh "$trial/end" || :; fi
 END
 }

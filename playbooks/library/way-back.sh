@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154  # packages.sh sets $manager, $format and $scratch.
+# shellcheck shell=sh disable=SC2154  # packages.sh and reboot.sh set $manager, $format, $scratch and $boot_packages.
 # evenkeel include=updates.sh,repack.sh,old-kernels.sh,in-place.sh
 # Keeps the package files of an update and of the versions that it replaces, and installs the old ones again after a
 # failure.
@@ -8,9 +8,10 @@
 #   new/, old/   the files of the updates, and of the versions that they replace
 #   before       the packages that the machine had before the step; `changed` has the names that the step changes
 #   kernel       the kernel that ran before the step
+#   ahead        exists from install_kernel_ahead until the step; it has the files that asked for a reboot before
 kept=/var/lib/evenkeel/updates
 
-boot_packages='shim(-.*)?|grub.*|systemd-boot.*|fwupd.*|(linux|kernel)-firmware.*|firmware-.*|.*microcode.*|ucode-.*'
+kernel_packages='linux-(image|modules|headers|kbuild|tools|generic|virtual|hwe)[^ ]*|kernel(-(core|modules|default|uek|rt|64k)[^ ]*)?'
 
 # Prints the boot loaders and firmware among the changes, and the changes that these need. They never go back: a new shim
 # revokes older ones at its first boot (SBAT), so the firmware would refuse to start them.
@@ -64,6 +65,7 @@ check_way_back_of_updates() {
   names=$(staying_packages | paste -s -d , | sed 's/,/, /g')
   [ -z "$names" ] || report_warning way-back/boot-loader \
     "an undo does not take back boot loaders, firmware and what they need: $names" "watch the first machine's reboot"
+  grep -Ex "$boot_packages" "$scratch/staying" | while read -r name; do report_line kexec update "$name is updated"; done
   replaced_packages >"$scratch/replaced"
   [ -s "$scratch/replaced" ] || return 0
   if ! "${format}_can_repack"; then
@@ -135,6 +137,7 @@ updates_from_kept_files() {
 # For install_updates. A second attempt keeps the record of the first one.
 record_way_back() {
   open_kept_folder || return
+  [ -n "${is_ahead:-}" ] || rm -f $kept/ahead
   awk '$1 != "download" { print $2 }' "$scratch/changes" | without_staying >>$kept/changed
   # shellcheck disable=SC2046  # Each name is one argument. A new package has no files yet.
   "${format}_installed_paths" $(awk '$1 != "download" { print $2 }' "$scratch/changes") 2>/dev/null | record_replaced_files
@@ -146,7 +149,31 @@ record_way_back() {
 }
 
 # For the `check` of a step that calls install_updates with record_way_back, and then restart_users_of_replaced_files.
-updates_are_in_effect() { updates_are_installed && [ ! -e "$replaced_files" ]; }
+updates_are_in_effect() { updates_are_installed && [ ! -e "$replaced_files" ] && [ ! -e $kept/ahead ]; }
+
+# Implements a playbook's `installAhead`: installs only the planned packages of a new kernel, on a node in service.
+# Call one of the `updates_from_…` functions first.
+install_kernel_ahead() {
+  [ "${EVENKEEL_UPDATES:-}" = exact ] && kernels=$(planned_updates | grep -E "^($kernel_packages) ") || return 0
+  # The modules of the running kernel must stay. DKMS can reload a driver that is in use.
+  if echo "$kernels" | cut -d ' ' -f 1 | grep -qF -e "$(uname -r)" || dkms status 2>/dev/null | grep -q .; then return 0; fi
+  export EVENKEEL_UPDATES_0="$kernels"
+  unset EVENKEEL_UPDATES_1
+  # This fails if the kernel needs another update.
+  wait_for_lock && require_planned_updates 2>/dev/null || return 0
+  open_kept_folder
+  [ -e $kept/ahead ] || find /run/ -maxdepth 1 -name 'reboot-*' >$kept/ahead
+  is_ahead=yes
+  install_updates record_way_back
+  echo evenkeel-installed-ahead
+}
+
+# For a node whose turn has not come.
+remove_kernel_ahead() {
+  take_updates_back
+  rm -f /run/evenkeel-undone
+  find /run/ -maxdepth 1 -name 'reboot-*' | grep -vxFf $kept/ahead | xargs -r rm
+}
 
 # Writes the packages that the step has taken to $scratch/taken, and those that it has brought to $scratch/brought.
 compare_packages() {
@@ -202,10 +229,14 @@ take_updates_back() {
   [ -z "$summary" ] || echo "evenkeel-notice: went back to $summary"
 }
 
-# For a machine that has passed its checks, when the run has ended.
+# For a machine in service, when the run has ended.
 clean_up_after_updates() {
   is_kept_for_this_run || return 0
-  if [ -e $kept/kernel ] && grep -qs '^linux-image-' $kept/changed; then remove_old_kernels "$(cat $kept/kernel)"; fi
+  if [ -e $kept/ahead ]; then
+    remove_kernel_ahead
+  elif [ -e $kept/kernel ] && grep -qs '^linux-image-' $kept/changed; then
+    remove_old_kernels "$(cat $kept/kernel)"
+  fi
   rm -rf $kept
 }
 

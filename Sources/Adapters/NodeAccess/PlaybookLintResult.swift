@@ -69,6 +69,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
     private mutating func checkScripts(of playbook: Playbook, in text: String) async throws {
         var scripts = playbook.needed.all.map { (title: "needed", key: "needed", text: $0) }
         if let script = playbook.inPlace { scripts.append(("inPlace", "inPlace", script)) }
+        if let script = playbook.installAhead { scripts.append(("installAhead", "installAhead", script)) }
         for step in playbook.distinctSteps {
             scripts += step.scripts.map {
                 ("step \u{201C}\(step.name)\u{201D}, \($0.kind.rawValue)", $0.kind.rawValue, $0.text)

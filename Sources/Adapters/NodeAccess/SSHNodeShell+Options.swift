@@ -55,7 +55,9 @@ extension SSHNodeShell {
             export LC_ALL=C
             \(BuiltInPlaybooks.text(of: "library/reboot.sh") ?? "")
             shutdown_inhibitors | grep . && exit \(rebootInhibitedExitCode)
-            words=$(systemctl reboot 2>&1) && exit 0
+            verb=reboot
+            [ ! -e /run/evenkeel-kexec ] || verb=kexec
+            words=$(systemctl $verb 2>&1) && exit 0
             case $words in
             *"already"*"in progress"*) exit 0 ;;
             *inhibit*) echo "$words"; exit \(rebootInhibitedExitCode) ;;

@@ -22,11 +22,21 @@ extension SSHNodeShell {
             if current != before {
                 // A user who resumes after a failed trial wants another one.
                 let boot = try await run(.confirm, work, stepGuard)
-                if !boot.isKnownFailure { return boot.failure }
+                if !boot.isKnownFailure, !boot.needsFirmware { return boot.failure }
             }
         }
+        return try await rebootNow(&work, tail, stepGuard)
+    }
+
+    /// A machine that goes back after kexec gets a second reboot, through its firmware.
+    private func rebootNow(
+        _ work: inout PlaybookStepExecution,
+        _ tail: ScriptOutputTail,
+        _ stepGuard: PlaybookStepPermissionCallbacks
+    ) async throws -> LocalizableMessage? {
         try await stepGuard.waitForPermission()
-        let next = try await run(.prepare, work, stepGuard)
+        let usesKexec = try await stepGuard.bootCheck?.usesKexec() == true
+        let next = try await run(usesKexec ? .prepareKexec : .prepare, work, stepGuard)
         if let failure = next.failure { return "not rebooted: \(failure)" }
         // The checks have taken time.
         if stepGuard.bootCheck != nil { try await stepGuard.waitForPermission() }
@@ -45,8 +55,9 @@ extension SSHNodeShell {
         let limit = Self.timeToReturn(work, isTrial: next.isTrial)
         let answer = try await waitOrReset(work, stepGuard, rebootedFrom: current, limit: limit) { $0 != current }
         guard let failure = answer.failure else {
-            let failure = try await run(.confirm, work, stepGuard).failure
-            return answer.wasReset ? failure.map { "did not answer, and was reset: \($0)" } : failure
+            let boot = try await run(.confirm, work, stepGuard)
+            if boot.needsFirmware { return try await rebootNow(&work, tail, stepGuard) }
+            return answer.wasReset ? boot.failure.map { "did not answer, and was reset: \($0)" } : boot.failure
         }
         return next.isTrial && !answer.wasReset ? "\(failure); a reset at its console starts the old kernel" : failure
     }

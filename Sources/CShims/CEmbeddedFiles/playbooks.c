@@ -136,6 +136,9 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/kernel-checks.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/kernel-checks.sh" suffix(, 0)
     }},
+    {"library/kexec.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/kexec.sh" suffix(, 0)
+    }},
     {"library/kubeadm-binaries.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/kubeadm-binaries.sh" suffix(, 0)
     }},

@@ -22,13 +22,19 @@ package struct MaintenancePolicy: Hashable, Sendable {
     package var rebalance: Bool
     /// Nil in a stored plan that leaves the choice to the config file of its run.
     package var startFirst: StartFirstMode?
-    /// If true, no node is maintained in place.
+    /// If true, nothing is installed on a node that has its pods.
     package var alwaysDrain = false
+    /// If true, machines reboot by kexec where that is safe.
+    package var kexec = false
+    /// The control-plane nodes that may share a wave with workers, one at a time.
+    package var controlPlaneBesideWorkers: Set<String> = []
     /// The blocking findings that the user has accepted.
     package var waivers: [Waiver]
 
+    package static let defaultMaxOut = CountOrPercent.percent(10)
+
     package init(
-        maxOut: CountOrPercent = .percent(10),
+        maxOut: CountOrPercent = defaultMaxOut,
         perZone: CountOrPercent? = nil,
         pools: [NodePoolMaxUnavailable] = [],
         oneZoneAtATime: Bool = false,

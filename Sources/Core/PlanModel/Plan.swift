@@ -23,6 +23,8 @@ package struct Plan: Hashable, Sendable {
     package var updates: PlannedUpdates?
     /// Nil if the machines were not asked, or if the playbook always drains.
     package var methods: PlannedMethods?
+    /// For each machine whose checks have passed: the digests of what they have read.
+    package var passedChecks: [String: [String]] = [:]
     package var findings: [Finding]
     package var bounds: WaveAndEvictionLowerBounds
     /// The estimated duration of a run. Nil if it was not computed.
@@ -72,6 +74,11 @@ package struct Plan: Hashable, Sendable {
     /// All versions that the plan installs, oldest first. Includes the versions for machines without a Node object.
     /// Empty if the plan is not an upgrade.
     package var versions: [Version] { Set(waves.compactMap(\.version) + versionsWithoutWaves).sorted() }
+
+    /// The digests cannot cover other servers, such as a registry. So a run repeats the checks of an older plan.
+    package func reusableChecks(on machine: String, at now: Instant) -> [String] {
+        (createdAt...createdAt + .seconds(900)).contains(now) ? passedChecks[machine] ?? [] : []
+    }
 
     package var obstacles: [Finding] { findings.filter { $0.severity == .obstacle } }
 

@@ -44,6 +44,10 @@ package enum RunEffect: Hashable, Sendable, Codable {
     /// Open a connection from the drained node's probe pod, to see whether the steps cut off running pods.
     case startWitness(node: String)
     case endWitness(node: String)
+    /// Run the playbook's `installAhead` on a node in service.
+    case installAhead(node: String)
+    /// Make the kernel that the node has started by kexec its default.
+    case changeDefaultKernel(node: String)
     /// Let the step that waits on this node or in this task make its safety checks again.
     case recheckPermission(name: String)
     /// Test the first maintained node once more, with a probe pod and with connections to its pods.
@@ -86,7 +90,7 @@ package enum RunEffect: Hashable, Sendable, Codable {
         case runProbePod = "probe"
         case recordBaseline, retestNode, compareMachine, uncordon, deleteProbePod, reachPods, observeServices
         case measureNode, tryConnections, recheckPermission, runBeforeDrain, runAfterReturn
-        case inspectFileUsers, startWitness, endWitness
+        case inspectFileUsers, startWitness, endWitness, installAhead, changeDefaultKernel
         case copyNodeMetadata = "inherit"
         case evacuate, deleteNode, steer, rebalance, runTask, awaitScript, record, inquire, wake, conclude
     }
@@ -118,7 +122,8 @@ extension RunEffect {
             .deleteNode(let node), .runProbePod(let node), .retestNode(let node), .compareMachine(let node),
             .deleteProbePod(let node, _), .measureNode(let node), .tryConnections(let node),
             .runBeforeDrain(let node), .runAfterReturn(let node),
-            .inspectFileUsers(let node), .startWitness(let node), .endWitness(let node):
+            .inspectFileUsers(let node), .startWitness(let node), .endWitness(let node),
+            .installAhead(let node), .changeDefaultKernel(let node):
             node
         case .validateWave, .validateEarlyStart, .checkGate, .steer, .rebalance, .runTask, .awaitScript, .record,
             .inquire, .wake,
@@ -158,7 +163,11 @@ extension RunEffect {
         case (.runBeforeDrain(let node), .beforeDrainFinished(let other, _)),
             (.runAfterReturn(let node), .afterReturnFinished(let other, _, _)):
             node == other
-        case (.tryConnections(let node), .nodeBaselineRecorded(let other, _)): node == other
+        case (.tryConnections(let node), .nodeBaselineRecorded(let other, _)),
+            (.installAhead(let node), .aheadAdvanced(let other, _)),
+            (.changeDefaultKernel(let node), .kexecAdvanced(let other, _)),
+            (.changeDefaultKernel(let node), .nodeFailed(let other, _, _)):
+            node == other
         case (.validateEarlyStart, .startedEarly), (.rebalance, .relocating), (.rebalance, .rebalanced): true
         case (.checkGate(let gate, let point), .gatePassed(let other, let otherPoint)):
             gate == other && point == otherPoint

@@ -66,6 +66,10 @@ package enum RunEvent: Hashable, Sendable, Codable {
     case methodChosen(node: String, method: MaintenanceMethod, reason: LocalizableMessage)
     /// The node has shown something about the in-place method, for all nodes of its kind.
     case inPlaceProofAdvanced(node: String, step: InPlaceProof.Step)
+    /// The node has got its kernel ahead of its turn, or has shown something about that for all nodes of its kind.
+    case aheadAdvanced(node: String, step: AheadProof.Step)
+    /// The node takes part in the proof of kexec.
+    case kexecAdvanced(node: String, step: KexecProof.Step)
     /// The API server has accepted the eviction of the pod.
     case evictionAdmitted(node: String, pod: PodID, uid: String)
     /// The pod was deleted in spite of its PDBs. `waiver` describes the user's permission for this.
@@ -195,6 +199,7 @@ package enum RunEvent: Hashable, Sendable, Codable {
         case ownerHealthRecorded, baselineRecorded, checkSkipped, firstNodeTested, podFailed, nodeSuspected, nodeCleared
         case machineRecorded, machineCompared, baselineExtended, failureExcused, podRestarted, nodeRestored, apiLost
         case nodeBaselineRecorded, machineReset, findingWaived, methodChosen, inPlaceProofAdvanced
+        case aheadAdvanced, kexecAdvanced
         case nodeCommandsBegan, beforeDrainFinished, afterReturnFinished
         case cordoned, evictionAdmitted, deletionAdmitted, evictionRefused, podGone, drained, rebooting, stepFinished,
             podStarted, probeUnavailable, stepNotice, stepRetried, verified, uncordoned
@@ -271,7 +276,8 @@ extension RunEvent {
             .prepared(let node, _), .nodeNotReady(let node, _, _), .nodeReadyAgain(let node),
             .podStarted(let node, _), .probeUnavailable(let node, _), .firstNodeTested(let node, _),
             .podFailed(let node, _, _), .nodeSuspected(let node, _), .apiLost(let node), .methodChosen(let node, _, _),
-            .inPlaceProofAdvanced(let node, _), .nodeCleared(let node, _),
+            .inPlaceProofAdvanced(let node, _), .nodeCleared(let node, _), .aheadAdvanced(let node, _),
+            .kexecAdvanced(let node, _),
             .machineRecorded(let node),
             .machineCompared(let node, _, _), .podRestarted(let node, _, _, _), .nodeRestored(let node, _),
             .checkSkipped(_, _, .some(let node)), .undoRequested(let node, _), .nodeBaselineRecorded(let node, _),

@@ -8,6 +8,8 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     package var tasks: [BetweenWavesTask] = []
     /// The control-plane nodes in the waves. They determine between which waves each of the `tasks` runs.
     package var controlPlaneNodes: Set<String> = []
+    /// See `MaintenancePolicy.controlPlaneBesideWorkers`.
+    package var controlPlaneBesideWorkers: Set<String> = []
     /// The run's ID. The run writes it on each cordoned node, to recognize its own cordons later. If nil, the run
     /// treats every Evenkeel run's cordon as its own.
     package var run: String?
@@ -94,6 +96,8 @@ package struct RunStateMachineConfiguration: Hashable, Sendable {
     package var awaitsManualUncordon = false
     /// The nodes that keep their pods if an inspection and the ``InPlaceProof`` allow it.
     package var inPlaceCandidates: Set<String> = []
+    /// The nodes that get their new kernel one turn ahead if the ``AheadProof`` allows it.
+    package var aheadCandidates: Set<String> = []
     /// Tells which nodes can be the test for which others.
     package var testGroups = TestGroups()
     /// How long further drains wait at most until the cluster shows an uncordoned node as schedulable.

@@ -2,8 +2,8 @@ package import ClusterModel
 import PlanModel
 
 extension PlanVerifier.WaveReplay {
-    /// Checks the rules for control-plane nodes. Each control-plane node must be drained alone. In an upgrade,
-    /// control-plane nodes must come before the workers. The drain must not break the etcd quorum or stop the last API
+    /// Checks the rules for control-plane nodes. They leave one at a time, and in an upgrade alone and before the
+    /// workers. The drain must not break the etcd quorum or stop the last API
     /// server.
     func controlPlaneViolations(_ wave: Wave) -> [PlanViolation] {
         let members = members(of: wave)
@@ -11,7 +11,7 @@ extension PlanVerifier.WaveReplay {
         guard let first = leaving.first.map({ node($0).name }) else { return [] }
         var violations: [PlanViolation.ControlPlaneViolation] = []
         if leaving.count > 1 { violations.append(.several(leaving.map { node($0).name })) }
-        if leaving.count < members.count { violations.append(.withWorkers(first)) }
+        if leaving.count < members.count, !verifier.mayGoBesideWorkers(first) { violations.append(.withWorkers(first)) }
         if followsWorkers(wave), leaving.contains(where: servesAPI) { violations.append(.afterWorkers(first)) }
         violations += availabilityViolations(without: leaving)
         return violations.map { .controlPlane($0, wave: wave.number) }
@@ -137,6 +137,11 @@ extension PlanVerifier {
     /// drained last, so that the leader changes only once.
     func leader(of wave: Wave) -> String? {
         wave.nodes.first { cluster.leaders.contains($0) && controlPlane.servers[$0] != nil }
+    }
+
+    func mayGoBesideWorkers(_ name: String) -> Bool {
+        request.purpose == .maintenance && policy.controlPlaneBesideWorkers.contains(name)
+            && controlPlane.isHighlyAvailable
     }
 
     func isFollower(_ name: String) -> Bool { !cluster.leaders.contains(name) && controlPlane.servers[name] != nil }

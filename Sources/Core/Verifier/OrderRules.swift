@@ -15,10 +15,17 @@ extension PlanVerifier {
             let wave = waves[index]
             let ending = wave.nodes.filter { last[$0] == index }
             let violations = canaryViolations(wave, isFirst: index == canary, after: earlierWorkers)
+            let untested = earlierWorkers == 0 || wave.isCanary ? untestedControlPlaneViolations(wave) : []
             if wave.nodes.contains(where: { !controlPlane.contains($0) }) { earlierWorkers += wave.nodes.count }
-            return leaderViolations(waves, at: index) + violations.map { .wave($0, wave: wave.number) }
+            return untested + leaderViolations(waves, at: index) + violations.map { .wave($0, wave: wave.number) }
                 + finalVersionViolations(ending, in: wave)
         }
+    }
+
+    /// A control-plane node goes beside workers only after workers have tested the playbook.
+    private func untestedControlPlaneViolations(_ wave: Wave) -> [PlanViolation] {
+        guard !wave.nodes.allSatisfy(controlPlane.contains) else { return [] }
+        return wave.nodes.filter(mayGoBesideWorkers).map { .controlPlane(.withWorkers($0), wave: wave.number) }
     }
 
     /// The index of the wave that must be the canary (a small test wave): the first wave with a worker. Nil if the

@@ -10,6 +10,8 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
     var orchestratorName: String { get }
     /// The name of the cluster, used if the settings give none.
     var clusterName: String { get }
+    /// The host through which Evenkeel reaches the API. Nil if it can fail over to another one.
+    var onlyAPIHost: String? { get }
     /// How long a node can still be shown as Ready after its agent or its container runtime has stopped.
     var notReadyDelay: Duration { get }
 
@@ -74,6 +76,7 @@ package protocol ClusterBackend: ClusterMaintenanceAPI {
 
 /// By default, a backend has none of the optional features.
 extension ClusterBackend {
+    package var onlyAPIHost: String? { nil }
     package var cordonUnsupportedReason: String? { nil }
     package var probePods: (any ProbePodAPI)? { nil }
     package var podNetwork: (any PodNetworkAPI)? { nil }

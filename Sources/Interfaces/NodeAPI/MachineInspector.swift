@@ -28,5 +28,13 @@ package protocol MachineInspector: Sendable {
     func needsRebootAfterUndo(_ job: NodePlaybookSteps) async throws -> Bool
 
     /// Makes the kernel on trial the default, if it runs.
-    func finishKernelTrial(of job: NodePlaybookSteps) async throws
+    ///
+    /// - Parameter keepsOldDefault: true to end only the countdown.
+    func finishKernelTrial(of job: NodePlaybookSteps, keepsOldDefault: Bool) async throws
+
+    /// Makes the running kernel the default, before a new one is installed in service. False if that is not possible.
+    func beginInstallAhead(of job: NodePlaybookSteps) async throws -> Bool
+
+    /// Checks the kernel that was installed in service. Returns its first problem.
+    func problemOfKernelAhead(of job: NodePlaybookSteps) async throws -> String?
 }

@@ -25,10 +25,21 @@ package struct MachineObservation: Hashable, Sendable {
     package var needsMaintenance = true
     /// Nil if nothing keeps the node from being maintained in place, or if that was not asked.
     package var inPlaceObstacle: InPlaceObstacle?
+    /// Nil if the playbook does not reboot.
+    package private(set) var kexec: KexecFit?
     /// The updates count only when the line after the last one has arrived.
     private var unfinishedList: [PackageUpdate] = []
 
     package init() {}
+
+    package var mayReboot: Bool { needsMaintenance && willReboot != false }
+
+    /// Reads a line of `report_kexec`. `values` has at least four fields.
+    package mutating func readKexec(_ values: [String]) {
+        var fit = kexec ?? KexecFit()
+        fit.read(values)
+        kexec = fit
+    }
 
     /// Reads a line of `report_updates` or of `check_way_back_of_updates`. `values` has at least four fields.
     package mutating func readUpdates(_ kind: String, _ values: [String]) {

@@ -8,6 +8,8 @@ package struct NodePlaybookSteps: Sendable {
     package var needed: [String]
     /// The playbook's `inPlace` script. Nil if the node is always drained.
     package var inPlace: String?
+    /// The playbook's `installAhead` script. Nil if everything is installed at the node's turn.
+    package var installAhead: String?
     /// The playbook's scripts that check the node before a run begins.
     package var preflight: [PlaybookStep] = []
     /// The steps that run before the node is cordoned.

@@ -21,6 +21,10 @@ package struct PlaybookStepPermissionCallbacks: Sendable {
     package struct BootCheck: Sendable {
         /// Returns whether the user has accepted the finding with this code.
         package var isWaived: @Sendable (_ code: String) async -> Bool
+        /// Asked before each reboot.
+        package var usesKexec: @Sendable () async throws -> Bool = { false }
+        /// Called if the machine has refused kexec, or has gone back after it.
+        package var giveUpKexec: @Sendable (_ reason: String) async throws -> Void = { _ in }
 
         package init(isWaived: @escaping @Sendable (_ code: String) async -> Bool) {
             self.isWaived = isWaived

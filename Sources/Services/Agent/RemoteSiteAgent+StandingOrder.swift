@@ -66,7 +66,7 @@ extension RemoteSiteAgent {
     /// Returns the scheduled maintenances of a signed instruction. Their windows come either from the instruction or
     /// from the local settings, never from both.
     private func schedule(_ standing: RecurringWorkOrder, order: Int) throws -> [ScheduledMaintenance] {
-        let entries = try standing.writePlaybooks(to: "\(folder)/standing")
+        var entries = try standing.writePlaybooks(to: "\(folder)/standing")
         try requirePermissionForOperatorSteps(in: entries)
         try requirePermission(
             toUpload: tryOrLog { try standing.requiredSiteFiles() }?.filter { !$0.contains("${") } ?? []
@@ -74,6 +74,9 @@ extension RemoteSiteAgent {
         let siteSettings = try maintenance.settings()
         if !siteSettings.windows.isEmpty, let entry = entries.first(where: { !$0.windows.isEmpty }) {
             throw WorkOrderRejectedError("names windows for \(entry.name), and this site has its own: leave them out")
+        }
+        for index in entries.indices where entries[index].maxOut == nil && siteSettings.policy.maxOut == nil {
+            entries[index].maxOut = standing.defaults.maxOut
         }
         return try siteSettings.schedule(entries, of: "its settings", order: order, from: time.now)
     }

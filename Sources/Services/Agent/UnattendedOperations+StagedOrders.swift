@@ -29,7 +29,7 @@ extension UnattendedOperations {
         runOptions: [String]
     ) async throws -> (PlanFileContent, ChangesByKind) {
         let playbook = try ChosenPlaybook(work.playbook)
-        let policy = try work.policy(from: MaintenancePolicy(settings.policy, file: access.settingsFileName))
+        let policy = try work.policy(from: settings.policy, file: access.settingsFileName)
         var operation = PlanOperation(try work.goal(), settings, policy: policy, playbook: playbook)
         (operation.usesSSH, operation.onlyNeeded) = (
             playbook.playbook.needsSSH, work.to == nil && playbook.hasNeededScript

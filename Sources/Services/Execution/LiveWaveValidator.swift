@@ -332,11 +332,18 @@ package struct LiveWaveValidator: WaveValidator {
     /// The search for nodes to drain early ends after this many candidates have failed.
     private static let maxFailedCandidates = 4
 
-    /// Returns the candidate nodes whose maintenance may start before their planned wave. If some candidates are
-    /// control plane nodes, only the control plane nodes are returned.
+    /// Returns the candidate nodes whose maintenance may start before their planned wave. No worker passes a
+    /// control-plane node that has to go alone.
     private func eligibleCandidates(_ request: DrainAheadOfScheduleCandidates, _ controlPlane: ControlPlane) -> [String]
     {
         let members = request.candidates.filter(controlPlane.contains)
+        guard policy.controlPlaneBesideWorkers.isEmpty else {
+            return Array(
+                request.candidates.prefix {
+                    !controlPlane.contains($0) || policy.controlPlaneBesideWorkers.contains($0)
+                }
+            )
+        }
         return members.isEmpty ? request.candidates : members
     }
 

@@ -11,13 +11,14 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     package let settings: String
     /// The texts of the playbooks. The key is the playbook's name in the settings.
     private var playbooks: [String: String] = [:]
+    package let defaults: SignedDefaults?
 
     /// Reads the scheduled maintenances from a settings file, and loads their playbooks.
     ///
     /// - Throws: `UserError` if the file has settings other than `maintenance`. Also if a playbook is missing, invalid
     ///   or unsuitable for unattended runs at a remote site.
     package init(file: String) throws {
-        settings = try Self.text(of: file)
+        (settings, defaults) = (try Self.text(of: file), SignedDefaults())
         // Only a new order must name its time zones. One that is signed keeps UTC.
         _ = try Settings.load(file: file, text: settings, localZone: .ofThisComputer)
         let folder = URL(fileURLWithPath: file).deletingLastPathComponent().path

@@ -23,6 +23,7 @@ package struct StagedWork: Hashable, Sendable, Codable {
     package var untested: StagedOrderSettings.Untested?
     /// The public key of the desk, which signs the permissions to start. If an order has none, they are not signed.
     package var deskKey: String?
+    package var defaults: SignedDefaults?
 }
 
 extension StagedWork {
@@ -50,10 +51,11 @@ extension StagedWork {
             maxOut: settings.maxOut?.description,
             waivers: settings.waivers,
             waitSeconds: Int(settings.wait.components.seconds),
-            untested: settings.untested
+            untested: settings.untested,
+            defaults: SignedDefaults()
         )
         do {
-            _ = try (ChosenPlaybook(playbook), goal(), policy(from: MaintenancePolicy(maxOut: .count(1))))
+            _ = try (ChosenPlaybook(playbook), goal(), policy(from: PolicySettings(), file: file))
             _ = try settings.waiversBySite.values.joined().map { try Waiver(text: $0) }
         } catch {
             throw UserError("\(file): \(error)")
@@ -73,9 +75,9 @@ extension StagedWork {
         return .upgrade(nodes, to: version, through: stops, skipsMinors: false)
     }
 
-    package func policy(from site: MaintenancePolicy) throws -> MaintenancePolicy {
-        var policy = site
-        policy.maxOut = maxOut.flatMap { CountOrPercent($0) } ?? site.maxOut
+    package func policy(from site: PolicySettings, file: String) throws -> MaintenancePolicy {
+        var policy = try MaintenancePolicy(site, file: file)
+        policy.maxOut = maxOut.flatMap { CountOrPercent($0) } ?? site.maxOut ?? defaults.maxOut
         policy.waivers += try waivers.map { try Waiver(text: $0) }
         return policy
     }

@@ -1,56 +1,31 @@
 """The cases on a machine with a real kernel. run.sh starts this."""
 
-import csv
-import re
+import json
 import sys
 import time
 from collections.abc import Callable
 from functools import partial
+from pathlib import Path
 
 import kernel_defects as defects
+import kernel_kexec as kexec
 import kernel_server as server
+from kernel_checks import (
+    BOOT_SETTINGS,
+    PACKAGES,
+    SHORT_TRIAL,
+    codes,
+    evidence,
+    expect_finish,
+    expect_way_back,
+    kill_in_trial,
+    plant,
+)
 from kernel_machine import FOLDER, NEW, OLD, Machine, state_after, wait_until
 
-BOOT_SETTINGS = """cat /boot/grub/{grub.cfg,grubenv,custom.cfg} | sha256sum; ls /boot/grub /etc /etc/systemd/system{,/sysinit*}
-    efibootmgr | grep BootOrder | cut -d , -f 1; find /boot/efi -type f"""
-PACKAGES = "dpkg-query --show --showformat '${db:Status-Status} ${Package} ${Version}\\n' | sed -n 's/^installed //p'"
-SHORT_TRIAL = ("--input", "TRIAL_BOOT=45s")
-
-
-def codes(output: str) -> set[str]:
-    return set(re.findall(r"\[machine-check ([^] ]*)", output))
-
-
-def plant(machine: Machine, scripts: dict[str, str]) -> None:
-    machine.ssh("\n".join(f"({script})" for script in scripts.values()))
-
-
-def expect_finish(machine: Machine, *command: str) -> str:
-    code, log = machine.evenkeel(*command)
-    assert code == 0 and not machine.is_cordoned(), log
-    machine.ssh("[ $(uname -r) = $new ] && [ ! -e /etc/evenkeel-trial ] && ! systemctl is-active evenkeel-trial")
-    return log
-
-
-def expect_way_back(machine: Machine, cause: str, *command: str) -> None:
-    code, log = machine.evenkeel(*command)
-    assert code == 4 and f"went back to {OLD}" in log and cause in log and machine.is_cordoned(), log
-
-
-def evidence(machine: Machine) -> list[dict[str, str]]:
-    machine.evenkeel("report", "--last", "1d", "--evidence", "--output", "csv")
-    return list(csv.DictReader((machine.folder / "report.log").read_text().splitlines()))
-
-
-def kill_in_trial(machine: Machine, *command: str) -> None:
-    """Returns when the machine has booted without Evenkeel."""
-    boot, trials = machine.boot_id(), machine.console().count(f"Loading Linux {NEW}")
-    process = machine.start(*command)
-    wait_until("the trial", lambda: machine.console().count(f"Loading Linux {NEW}") > trials or process.poll() is not None)
-    assert process.poll() is None, "the run has ended before the trial"
-    process.kill()
-    process.wait()
-    wait_until("the machine is back", lambda: machine.boot_id() != boot)
+LIBRARY = Path(__file__).parents[3] / "playbooks/library"
+FUNCTIONS_OF_A_PATCH = """apt files grub in-place kernel-checks kexec machine-state old-kernels packages preflight reboot repack
+    selection trial-boot updates way-back""".split()
 
 
 def healthy_patch() -> None:
@@ -209,6 +184,33 @@ def in_service() -> None:
         expect_finish(machine, "resume")
 
 
+def ahead() -> None:
+    """A run would need a real probe pod to get here, so this calls the functions in its order."""
+    with Machine("ahead", "unpatched") as machine:
+        before = machine.ssh(f"{BOOT_SETTINGS}; {PACKAGES}")
+        machine.plan("--ssh")
+        groups = json.loads((machine.folder / "plan.json").read_text())["updates"]
+        planned = "\n".join(f"{each['name']} {each['to']} {each.get('from', '-')}" for each in groups[0]["packages"])
+        library = "".join(path.read_text() for path in sorted(LIBRARY.glob("*.sh")) if path.stem in FUNCTIONS_OF_A_PATCH)
+        variables = f"export RUN_ID=1 TRIAL_SECONDS=45 EVENKEEL_UPDATES=exact EVENKEEL_UPDATES_0='{planned}'"
+        machine.ssh(f"cat >/root/library <<'END-OF-LIBRARY'\n{library}\n{variables}\nEND-OF-LIBRARY")
+
+        def call(script: str) -> str:
+            return machine.ssh(f"sh -ec '. /root/library; {script}'")
+
+        assert call("begin_install_ahead") == "ready", "the old kernel has not become the default"
+        log = call("updates_from_sources; fetch_updates; install_kernel_ahead")
+        assert log.endswith("evenkeel-installed-ahead"), log
+        assert not call("check_kernel_ahead"), "a healthy kernel has findings"
+        boot = machine.boot_id()
+        machine.ssh("[ -s /boot/initrd.img-$new ] && sync")
+        machine.vm("monitor", "system_reset")
+        wait_until("the machine is back", lambda: machine.boot_id() != boot)
+        assert machine.kernel() == OLD, "a reset has started the new kernel"
+        call("clean_up_after_updates; end_install_ahead")
+        assert machine.ssh(f"{BOOT_SETTINGS}; {PACKAGES}") == before, "the installation has left something"
+
+
 CASES: dict[str, Callable[[], None]] = {
     "healthy-patch": healthy_patch,
     "harmless": harmless,
@@ -224,6 +226,8 @@ CASES: dict[str, Callable[[], None]] = {
     "boot-on-raid": partial(repaired_kernel, "boot-on-raid", server.BOOT_ON_RAID),
     "boot-in-lvm": partial(repaired_kernel, "boot-in-lvm", server.BOOT_IN_LVM),
     **{name: partial(bad_kernel, name) for name in defects.BAD_KERNELS},
+    "ahead": ahead,
+    **kexec.CASES,
 }
 
 

@@ -19,7 +19,6 @@ VM = Path(__file__).parent / "vm.sh"
 FOLDER = Path(os.environ["EVENKEEL_VM"])
 OLD, NEW = (FOLDER / "kernels").read_text().split()
 TLS = ssl.create_default_context(cafile=FOLDER / "api/apiserver.crt")
-NODE = "api/v1/nodes/vm-1"
 
 
 def api(method: str, path: str, body: object = None) -> Any:
@@ -43,55 +42,61 @@ def wait_until(what: str, condition: Callable[[], object], seconds: int = 600) -
         time.sleep(1)
 
 
-def report_status(ready: str, **status: object) -> None:
-    condition = {"type": "Ready", "status": ready, "lastHeartbeatTime": time.strftime("%FT%TZ", time.gmtime())}
-    api("PATCH", f"{NODE}/status", {"status": status | {"conditions": [condition]}})
-
-
-def act_as_kubelet(stop: threading.Event) -> None:
-    """The node is Ready while the machine keeps an SSH login, and each pod starts."""
-    facts = "echo $(cat /proc/sys/kernel/random/boot_id /etc/machine-id; uname -r); exec cat"
-    pipe = subprocess.PIPE
-    while not stop.wait(1):
-        with subprocess.Popen([VM, "ssh", facts], stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, text=True) as login:
-            assert login.stdout
-            info = dict(zip(("bootID", "machineID", "kernelVersion"), login.stdout.readline().split()))
-            info |= {"kubeletVersion": "v1.34.3", "operatingSystem": "linux", "osImage": "Debian GNU/Linux 12 (bookworm)"}
-            while "bootID" in info and login.poll() is None and not stop.is_set():
-                report_status("True", nodeInfo=info)
-                for pod in api("GET", "api/v1/pods")["items"]:
-                    path = "api/v1/namespaces/{namespace}/pods/{name}".format(**pod["metadata"])
-                    if "deletionTimestamp" in pod["metadata"]:
-                        api("DELETE", f"{path}?gracePeriodSeconds=0")
-                    else:
-                        api("PATCH", f"{path}/status", {"status": {"phase": "Running", "podIP": "10.89.31.2"}})
-                stop.wait(1)
-        report_status("Unknown")
-
-
 class Machine:
     """A fresh copy of a saved state. In `installed`, apt has installed the new kernel. In `unpatched`, it offers it."""
 
-    def __init__(self, name: str, state: str = "installed") -> None:
-        self.state, self.folder = state, FOLDER / "logs" / name
+    def __init__(self, name: str, state: str = "installed", number: int = 1, has_secure_boot: bool = False) -> None:
+        self.state, self.folder, self.number = state, FOLDER / "logs" / name, number
+        self.node, self.path = f"vm-{number}", f"api/v1/nodes/vm-{number}"
+        self.environment = os.environ | {"VM_NUMBER": str(number), "SECURE_BOOT": "yes" if has_secure_boot else "no"}
         self.stop = threading.Event()
-        self.kubelet = threading.Thread(target=act_as_kubelet, args=[self.stop], daemon=True)
+        self.kubelet = threading.Thread(target=self.act_as_kubelet, daemon=True)
+
+    def vm(self, *arguments: str) -> None:
+        subprocess.run([VM, *arguments], check=True, env=self.environment)
+
+    def report_status(self, ready: str, **status: object) -> None:
+        condition = {"type": "Ready", "status": ready, "lastHeartbeatTime": time.strftime("%FT%TZ", time.gmtime())}
+        api("PATCH", f"{self.path}/status", {"status": status | {"conditions": [condition]}})
+
+    def act_as_kubelet(self) -> None:
+        """The node is Ready while the machine keeps an SSH login, and each pod starts."""
+        command = [str(VM), "ssh", "echo $(cat /proc/sys/kernel/random/boot_id /etc/machine-id; uname -r); exec cat"]
+        pipe = subprocess.PIPE
+        while not self.stop.wait(1):
+            with subprocess.Popen(command, stdin=pipe, stdout=pipe, stderr=subprocess.DEVNULL, text=True, env=self.environment) as login:
+                assert login.stdout
+                info = dict(zip(("bootID", "machineID", "kernelVersion"), login.stdout.readline().split()))
+                info |= {"kubeletVersion": "v1.34.3", "operatingSystem": "linux", "osImage": "Debian GNU/Linux 12 (bookworm)"}
+                while "bootID" in info and login.poll() is None and not self.stop.is_set():
+                    self.report_status("True", nodeInfo=info)
+                    self.start_and_delete_pods()
+                    self.stop.wait(1)
+            self.report_status("Unknown")
+
+    def start_and_delete_pods(self) -> None:
+        for pod in api("GET", f"api/v1/pods?fieldSelector=spec.nodeName={self.node}")["items"]:
+            path = "api/v1/namespaces/{namespace}/pods/{name}".format(**pod["metadata"])
+            if "deletionTimestamp" in pod["metadata"]:
+                api("DELETE", f"{path}?gracePeriodSeconds=0")
+            else:
+                api("PATCH", f"{path}/status", {"status": {"phase": "Running", "podIP": f"10.89.3{self.number}.2"}})
 
     def __enter__(self) -> "Machine":
         shutil.rmtree(self.folder, ignore_errors=True)
         self.folder.mkdir(parents=True)
         self.add_settings(f"ssh: {{user: ops, identity: {FOLDER}/id_ed25519, knownHosts: {FOLDER}/known_hosts}}")
         self.add_settings("timeouts: {nodeReady: 40s}")
-        subprocess.run([VM, "up", self.state], check=True)
-        for path in (NODE, "api/v1/namespaces/kube-system/configmaps/evenkeel-campaign",
+        self.vm("up", self.state)
+        for path in ("api/v1/namespaces/kube-system/configmaps/evenkeel-campaign",
                      "apis/coordination.k8s.io/v1/namespaces/kube-system/leases/evenkeel"):
             api("DELETE", path)
         status = {
             "capacity": {"cpu": "1", "memory": "700Mi", "pods": "110"},
-            "addresses": [{"type": "InternalIP", "address": "10.78.0.31"}],
+            "addresses": [{"type": "InternalIP", "address": f"10.78.0.3{self.number}"}],
             "images": [{"names": ["registry.k8s.io/pause:3.10"]}],
         }
-        api("POST", "api/v1/nodes", {"metadata": {"name": "vm-1", "labels": {"kubernetes.io/os": "linux"}}, "status": status})
+        api("POST", "api/v1/nodes", {"metadata": {"name": self.node, "labels": {"kubernetes.io/os": "linux"}}, "status": status})
         self.kubelet.start()
         wait_until("the node is Ready", self.boot_id)
         return self
@@ -100,6 +105,8 @@ class Machine:
         (self.folder / "console.log").write_text(self.console())
         self.stop.set()
         self.kubelet.join()
+        api("DELETE", self.path)
+        self.vm("down")
 
     def add_settings(self, text: str) -> None:
         with (self.folder / "evenkeel.yaml").open("a") as settings:
@@ -108,25 +115,25 @@ class Machine:
     def ssh(self, script: str) -> str:
         """Runs as root, with the versions of the kernels in $old and $new."""
         text = f"old={OLD} new={NEW}; {{ {script}\n}} </dev/null"
-        result = subprocess.run([VM, "ssh", "bash -e"], input=text, capture_output=True, text=True)
+        result = subprocess.run([VM, "ssh", "bash -e"], input=text, capture_output=True, text=True, env=self.environment)
         assert result.returncode == 0, f"{script}: {result.stderr}"
         return result.stdout.strip()
 
     def console(self) -> str:
-        return (FOLDER / "live/console.log").read_text(errors="replace")
+        return (FOLDER / f"live-{self.number}/console.log").read_text(errors="replace")
 
     def boots(self) -> int:
         """Counts the starts of the firmware."""
         return self.console().count("BdsDxe: starting")
 
     def boot_id(self) -> str:
-        return str(api("GET", NODE)["status"]["nodeInfo"]["bootID"])
+        return str(api("GET", self.path)["status"]["nodeInfo"]["bootID"])
 
     def kernel(self) -> str:
-        return str(api("GET", NODE)["status"]["nodeInfo"]["kernelVersion"])
+        return str(api("GET", self.path)["status"]["nodeInfo"]["kernelVersion"])
 
     def is_cordoned(self) -> bool:
-        return bool(api("GET", NODE)["spec"].get("unschedulable"))
+        return bool(api("GET", self.path)["spec"].get("unschedulable"))
 
     def start(self, *arguments: str) -> subprocess.Popen[bytes]:
         with (self.folder / f"{arguments[0]}.log").open("w") as log:
@@ -144,14 +151,27 @@ class Machine:
             text = f"name: short\ndescription: a shorter wait\ninclude: [{playbook}.yaml]\nrebootTimeout: {reboot_timeout}\n"
             (self.folder / "short.yaml").write_text(text)
             playbook = "./short.yaml"
-        return self.evenkeel("plan", "maintenance", "--node", "vm-1", "--playbook", playbook, "--save", "plan.json", *arguments)
+        return self.evenkeel("plan", "maintenance", "--playbook", playbook, "--save", "plan.json", *arguments)
 
 
 def state_after(script: str, base: str = "installed") -> str:
     """Saves the machine after a slow change, and returns the name of that state."""
     name = f"{base}-{hashlib.sha256(script.encode()).hexdigest()[:8]}"
     if not (FOLDER / f"{name}.qcow2").exists():
-        subprocess.run([VM, "up", base], check=True)
-        Machine(name).ssh(script)
-        subprocess.run([VM, "save", name], check=True)
+        machine = Machine(name)
+        machine.vm("up", base)
+        machine.ssh(f"{script}\nsync")
+        machine.vm("save", name)
+    return name
+
+
+def booted_state(base: str, number: int, has_secure_boot: bool) -> str:
+    """Boots the disk of a state as another machine, and returns the name of that machine's state."""
+    name = f"{base}-{number}{'-secure' * has_secure_boot}"
+    if not (FOLDER / f"{name}.qcow2").exists():
+        identity = f"""sed -i 's/vm-1/vm-{number}/; s/0[.]31/0.3{number}/' /etc/hostname /etc/hosts /etc/systemd/network/*
+            tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id"""
+        machine = Machine(name, number=number, has_secure_boot=has_secure_boot)
+        machine.vm("boot", state_after(identity, base))
+        machine.vm("save", name)
     return name

@@ -14,7 +14,7 @@ export EVENKEEL_VM EVENKEEL_PROGRAM KUBECONFIG=$work/kubeconfig PYTHONDONTWRITEB
 inside=(ip netns exec "$net")
 
 ip netns add $net
-trap '"$here/vm.sh" down; jobs -p | xargs -r kill -KILL; ip netns del $net; rm -rf "$work"' EXIT
+trap '"$here/vm.sh" down; VM_NUMBER=2 "$here/vm.sh" down; jobs -p | xargs -r kill -KILL; ip netns del $net; rm -rf "$work"' EXIT
 printf '%s\n' 'link set lo up' 'link add br0 address 02:78:00:00:00:01 up type bridge' 'addr add 10.78.0.1/24 dev br0' |
   ip -n $net -batch -
 if [ ! -e "$EVENKEEL_VM/unpatched.qcow2" ]; then

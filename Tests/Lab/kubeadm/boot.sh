@@ -47,6 +47,11 @@ for each in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/pani
   echo "${each#*=}" >"$file"
   mount --bind "$file" "proc/sys/${each%=*}"
 done
+# See boot-loader.sh.
+if [ -e usr/local/bin/grub ]; then
+  chroot . /usr/local/bin/grub >run/lab/cmdline
+  mount --bind run/lab/cmdline proc/cmdline
+fi
 echo 1 >proc/sys/net/ipv4/ip_forward
 
 mkdir -p .old

@@ -71,5 +71,5 @@ while [ ! -e "$dir/off" ]; do
   # The kernel ends the first process of a namespace with SIGHUP for a reboot, and with SIGINT for a power-off.
   [ "$status" = 129 ] || break
   # A real machine spends this time in its firmware. The benchmark can give each machine its own.
-  sleep "$(cat "$dir/firmware-seconds" 2>/dev/null || echo 3)"
+  [ -e "$dir/upper/boot/kexec-loaded" ] || sleep "$(cat "$dir/firmware-seconds" 2>/dev/null || echo 3)"
 done

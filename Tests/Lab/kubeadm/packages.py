@@ -9,12 +9,14 @@ from pathlib import Path
 from cluster import Cluster
 
 
-def publish_package(cluster: Cluster, name: str, version: int, script: str, files: Mapping[str, str | Path]) -> None:
+def publish_package(
+    cluster: Cluster, name: str, version: int, script: str, files: Mapping[str, str | Path], depends: str = "dpkg"
+) -> None:
     """The script runs after the installation. The source keeps no earlier version."""
     source = cluster.folder / "site/updates"
     for old in source.glob(f"{name}_*"):
         old.unlink()
-    control = f"Package: {name}\nVersion: {version}\nArchitecture: all\nMaintainer: lab\nDescription: a tool\n"
+    control = f"Package: {name}\nVersion: {version}\nArchitecture: all\nMaintainer: lab\nDepends: {depends}\nDescription: a tool\n"
     own: dict[str, str | Path] = {
         "/DEBIAN/control": control,
         "/DEBIAN/postinst": f"#!/bin/sh\n{script}\n",
@@ -29,7 +31,8 @@ def publish_package(cluster: Cluster, name: str, version: int, script: str, file
                 shutil.copy(content, file)
             else:
                 file.write_text(content)
-        (tree / "DEBIAN/postinst").chmod(0o755)
+        for own_script in tree.glob("DEBIAN/post*"):
+            own_script.chmod(0o755)
         subprocess.run(["dpkg-deb", "--root-owner-group", "--build", tree, source], check=True, capture_output=True)
     index = subprocess.run(["apt-ftparchive", "packages", "."], cwd=source, check=True, capture_output=True)
     (source / "Packages").write_bytes(index.stdout)

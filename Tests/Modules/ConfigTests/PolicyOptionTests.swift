@@ -12,7 +12,7 @@ struct PolicyOptionTests {
         "jobs": ("wait:30m", ["wait:30m"]), "steering": ("false", ["false"]), "rebalance": ("true", ["true"]),
         "maxFailures": ("3", ["3"]), "onFailure": ("hold", ["hold"]), "onDrift": ("halt", ["halt"]),
         "pace": ("wave", ["wave"]), "drainAhead": ("3%", ["3%"]), "onWindowClose": ("pause", ["pause"]),
-        "startFirst": ("true", ["true"]), "alwaysDrain": ("true", ["true"]),
+        "startFirst": ("true", ["true"]), "alwaysDrain": ("true", ["true"]), "kexec": ("true", ["true"]),
     ]
 
     private func policy(_ text: String, typed: [String] = [], for key: String = "") throws -> PolicySettings {

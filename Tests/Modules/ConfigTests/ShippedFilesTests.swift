@@ -93,6 +93,7 @@ extension Playbook {
         #expect(settings.machines == [NonNodeControlPlaneMachine(name: "etcd-1", address: "10.20.0.31", role: .etcd)])
         #expect(settings.freezes.map(\.reason) == ["year-end closing"])
         (settings.machines, settings.freezes) = ([], [])
+        #expect(settings.policy.maxOut.take() == .percent(10))
         #expect(settings == .default)
     }
 

@@ -62,11 +62,11 @@ struct BadStepScenario: Sendable, CustomTestStringConvertible {
 
     let seed: UInt64
     let fault: SimulatedHarm.Fault?
-    let workers: Int
-    let waveSize: Int
+    var workers: Int
+    var waveSize: Int
     let pace: NextWaveStartPolicy
-    let reboots: Bool
-    let checksConnections: Bool
+    var reboots: Bool
+    var checksConnections: Bool
     let noise: [Noise]
     let interruption: Interruption
     /// How much of the run is over at the interruption.

@@ -99,15 +99,6 @@ struct InPlaceRunTests {
     }
 }
 
-private struct FakeInPlaceInspector: InPlaceInspector {
-    var users: [String: InPlaceObstacle] = [:]
-    var harmToWitness: InPlaceObstacle?
-
-    func obstacle(of job: NodePlaybookSteps) -> InPlaceObstacle? { users[job.target.node] }
-    func startWitness(of job: NodePlaybookSteps, podUID: String, api: TCPEndpoint) -> InPlaceObstacle? { nil }
-    func endWitness(of job: NodePlaybookSteps) -> InPlaceObstacle? { harmToWitness }
-}
-
 extension RunSimulation {
     fileprivate var drainedNodes: [String] {
         events.compactMap { if case .drained(let node) = $0 { node } else { nil } }

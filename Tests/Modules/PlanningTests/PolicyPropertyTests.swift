@@ -27,6 +27,7 @@ struct PolicyPropertyTests {
         "watchFirstNode": ["0s", "1m"],
         "pullImages": ["true", "false"],
         "alwaysDrain": ["true", "false"],
+        "kexec": ["true", "false"],
         "waivers": [
             "[]", waivers("bare-pod shop/bare", "foreign-cordon w-0", "node-not-ready w-1"),
             waivers("no-room shop/app-0", "impossible-budget shop/app-1", "two-budgets shop/app-0"),
@@ -71,13 +72,24 @@ struct PolicyPropertyTests {
         }
     }
 
+    @Test(arguments: 1...TestThoroughness.cases(30, of: 300))
+    func `a patch with the control plane beside workers is safe, and plans no fewer nodes`(seed: Int) throws {
+        let alone = try RandomPlan(seed: UInt64(seed), minors: 0, controlPlane: .afterWorker)
+        let beside = try RandomPlan(seed: UInt64(seed), minors: 0, controlPlane: .besideWorkers)
+        #expect(beside.plan.violations(on: beside.cluster) == [], "\(beside.text)")
+        #expect(Set(beside.plan.nodes).isSuperset(of: alone.plan.nodes), "\(beside.text)")
+        #expect(beside.plan.bounds.waves <= beside.plan.waves.count, "\(beside.text)")
+    }
+
+    private enum ControlPlaneOrder { case first, afterWorker, besideWorkers }
+
     private struct RandomPlan {
         var cluster: Cluster
         let text: String
         let plan: Plan
 
         /// - Parameter minors: The number of minor versions to upgrade. 0 means maintenance without an upgrade.
-        init(seed: UInt64, minors: Int) throws {
+        init(seed: UInt64, minors: Int, controlPlane: ControlPlaneOrder = .first) throws {
             var random = RandomClusterGenerator(seed: seed)
             var generator = SeededRandomGenerator(seed: seed + 1_000_000)
             cluster = random.make(controlPlaneRunsPods: generator.randomIndex(6) == 0)
@@ -100,9 +112,11 @@ struct PolicyPropertyTests {
             let settings = try Settings.load(file: "evenkeel.yaml", text: text).policy
             var estimates = WaveDurationEstimates()
             estimates.overlapsWaves = settings.pace == .eager
+            var policy = try MaintenancePolicy(settings, file: "evenkeel.yaml")
+            if controlPlane == .besideWorkers { policy.controlPlaneBesideWorkers = cluster.spareControlPlaneNodes }
             var planner = Planner(
                 cluster: cluster,
-                policy: try MaintenancePolicy(settings, file: "evenkeel.yaml"),
+                policy: policy,
                 request: PlanRequest(
                     purpose: minors == 0 ? .maintenance : .upgrade(to: v(30 + minors, 1)),
                     skippedNodes: settings.skippedNodes
@@ -110,7 +124,7 @@ struct PolicyPropertyTests {
                 createdAt: Instant(milliseconds: 0),
                 estimates: estimates
             )
-            planner.effort = 12
+            (planner.effort, planner.startsWithWorker) = (12, controlPlane != .first)
             plan = planner.plan()
         }
     }

@@ -99,6 +99,8 @@ struct JournalFormatTests {
         .machineReset(node: "w-1", rebootedFrom: "b"),
         .methodChosen(node: "w-1", method: .inPlace, reason: "why"),
         .inPlaceProofAdvanced(node: "w-1", step: .failed(reason: "why")),
+        .aheadAdvanced(node: "w-1", step: .installed),
+        .kexecAdvanced(node: "w-1", step: .gaveUp(reason: "why")),
         .nodeCommandsBegan(node: "w-1", hasAfterReturn: true),
         .beforeDrainFinished(node: "w-1", report: PlaybookStepResult(name: "c", outcome: .done)),
         .afterReturnFinished(node: "w-1", report: PlaybookStepResult(name: "c", outcome: .done), isCordoned: false),
@@ -213,6 +215,8 @@ struct JournalFormatTests {
         case .machineRecorded: #"{"machineRecorded":{"node":"w-1"}}"#
         case .methodChosen: #"{"methodChosen":{"method":"inPlace","node":"w-1","reason":"why"}}"#
         case .inPlaceProofAdvanced: #"{"inPlaceProofAdvanced":{"node":"w-1","step":{"failed":{"reason":"why"}}}}"#
+        case .aheadAdvanced: #"{"aheadAdvanced":{"node":"w-1","step":{"installed":{}}}}"#
+        case .kexecAdvanced: #"{"kexecAdvanced":{"node":"w-1","step":{"gaveUp":{"reason":"why"}}}}"#
         case .machineReset: #"{"machineReset":{"node":"w-1","rebootedFrom":"b"}}"#
         case .nodeCommandsBegan: #"{"nodeCommandsBegan":{"hasAfterReturn":true,"node":"w-1"}}"#
         case .beforeDrainFinished:
@@ -309,6 +313,8 @@ struct JournalFormatTests {
         .inspectFileUsers(node: "w-1"),
         .startWitness(node: "w-1"),
         .endWitness(node: "w-1"),
+        .installAhead(node: "w-1"),
+        .changeDefaultKernel(node: "w-1"),
         .tryConnections(node: "w-1"),
         .recheckPermission(name: "w-1"),
         .runBeforeDrain(node: "w-1"),
@@ -353,6 +359,8 @@ struct JournalFormatTests {
         case .inspectFileUsers: #"{"inspectFileUsers":{"node":"w-1"}}"#
         case .startWitness: #"{"startWitness":{"node":"w-1"}}"#
         case .endWitness: #"{"endWitness":{"node":"w-1"}}"#
+        case .installAhead: #"{"installAhead":{"node":"w-1"}}"#
+        case .changeDefaultKernel: #"{"changeDefaultKernel":{"node":"w-1"}}"#
         case .measureNode: #"{"measureNode":{"node":"w-1"}}"#
         case .recheckPermission: #"{"recheckPermission":{"name":"w-1"}}"#
         case .runBeforeDrain: #"{"runBeforeDrain":{"node":"w-1"}}"#

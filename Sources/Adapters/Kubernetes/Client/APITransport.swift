@@ -39,6 +39,8 @@ final class APITransport: Sendable {
     /// The name of the API server that got the most recent request, for messages.
     var serverName: String { failover.server }
 
+    var canFailOver: Bool { failover.count > 1 }
+
     func shutdown() async { await failover.close() }
 
     /// The current time on the API server's clock. All computers that use the cluster agree on this time, even if their

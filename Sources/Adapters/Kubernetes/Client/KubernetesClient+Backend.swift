@@ -1,10 +1,13 @@
 package import BackendAPI
+import Foundation
 import Support
 
 /// Kubernetes supports all optional features of a backend.
 extension KubernetesClient: ClusterBackend {
     package var orchestratorName: String { "Kubernetes" }
     package var clusterName: String { contextName }
+
+    package var onlyAPIHost: String? { transport.canFailOver ? nil : URL(string: transport.serverName)?.host() }
 
     package func evictionDelays(on node: String) async throws -> [String] { try await delays(on: node, at: time.now) }
 

@@ -1,3 +1,4 @@
+import ClusterModel
 import Config
 
 /// A call of Evenkeel's own shell functions. They come from this program, so saved plans and all playbooks get them.
@@ -12,14 +13,17 @@ struct MachineScript {
         fileprivate var files: [String] {
             switch self {
             case .boot:
-                ["machine-state", "reboot", "kernel-checks", "grub", "trial-boot", "trial-countdown", "preflight"]
+                [
+                    "machine-state", "reboot", "kernel-checks", "grub", "trial-boot", "trial-countdown", "kexec",
+                    "preflight",
+                ]
                     + ["boot-checks", "boot-firewall", "boot-network", "boot-units"]
             case .preflight: Self.boot.files + ["files", "services", "kubelet-checks", "etcd", "static-pods"]
             case .connections:
                 ["connections", "connections-in-use", "files", "services", "preflight"]
                     + ["pod-environment", "own-servers", "etcd", "kubeadm", "static-pods", "self-updates"]
             case .inPlace: ["in-place", "in-place-checks", "reboot", "machine-state", "connections"]
-            case .wayBack: PlaybookShellLibrary.names(withNeedsOf: "way-back")
+            case .wayBack: (PlaybookShellLibrary.names(withNeedsOf: "way-back") + Self.boot.files).withoutRepeats
             }
         }
     }

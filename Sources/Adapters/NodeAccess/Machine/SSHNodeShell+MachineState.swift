@@ -88,11 +88,11 @@ extension SSHNodeShell: MachineInspector {
             .split(whereSeparator: \.isNewline).contains("reboot")
     }
 
-    /// Removes old kernels and the directory of `library/way-back.sh`, unless a later run has taken it.
+    /// Removes old kernels, a kernel that was only installed ahead, and the directory of `library/way-back.sh`.
     package func cleanUpAfterUpdates(of job: NodePlaybookSteps) async throws {
         let script = MachineScript(
             "clean up after the updates",
-            "clean_up_after_updates",
+            "clean_up_after_updates; end_install_ahead",
             from: .wayBack,
             needsSystemd: false,
             variables: job.variables
@@ -100,9 +100,26 @@ extension SSHNodeShell: MachineInspector {
         _ = try await output(of: script.step, on: job.target, script.variables)
     }
 
-    package func finishKernelTrial(of job: NodePlaybookSteps) async throws {
-        let script = Self.script("finish_trial", "keep the new kernel", job)
+    package func finishKernelTrial(of job: NodePlaybookSteps, keepsOldDefault: Bool) async throws {
+        let script = Self.script(
+            keepsOldDefault ? "postpone_finish_of_trial" : "finish_trial",
+            "keep the new kernel",
+            job
+        )
         _ = try await output(of: script.step, on: job.target, script.variables)
+    }
+
+    package func beginInstallAhead(of job: NodePlaybookSteps) async throws -> Bool {
+        let script = Self.script("begin_install_ahead", "keep the old kernel", job)
+        return try await output(of: script.step, on: job.target, script.variables)
+            .split(whereSeparator: \.isNewline).contains("ready")
+    }
+
+    package func problemOfKernelAhead(of job: NodePlaybookSteps) async throws -> String? {
+        let script = Self.script("check_kernel_ahead", "check the new kernel", job)
+        var result = PlaybookPreflightResult()
+        _ = result.parse(try await output(of: script.step, on: job.target, script.variables), version: "")
+        return result.findings.first { $0.kind != .warning }?.text
     }
 
     private static func script(

@@ -7,6 +7,7 @@ import Support
 extension SSHNodeShell {
     enum BootStage: String {
         case prepare = "prepare_boot"
+        case prepareKexec = "prepare_boot kexec"
         case startTrial = "start_trial"
         case cancelTrial = "stop_countdown"
         case confirm = "confirm_boot"
@@ -18,6 +19,8 @@ extension SSHNodeShell {
         var isTrial = false
         /// True if an earlier attempt has reported this failure.
         var isKnownFailure = false
+        /// True if the machine has gone back after kexec, so that the firmware has to start the kernel.
+        var needsFirmware = false
     }
 
     @discardableResult
@@ -53,10 +56,14 @@ extension SSHNodeShell {
             if !isWaived { problem = finding }
         }
         let lines = tail.text.split(whereSeparator: \.isNewline)
+        if let reason = lines.first(where: { $0.hasPrefix("no-kexec ") }) {
+            try await check.giveUpKexec(String(reason.trimmingPrefix("no-kexec ")))
+        }
         return BootAnswer(
             failure: problem.map { "\($0.text) (\($0.code)); fix: \($0.fix)" },
             isTrial: lines.contains("trial"),
-            isKnownFailure: problem != nil && lines.contains("again")
+            isKnownFailure: problem != nil && lines.contains("again"),
+            needsFirmware: lines.contains("retry")
         )
     }
 }

@@ -47,6 +47,13 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
     package var needsNoMaintenance: Bool { !observation.needsMaintenance }
     /// What the machine has told for its method, and for the estimate of the run's length.
     package var observation = MachineObservation()
+    private var inputDigests: [String] = []
+
+    /// The digests of what the checks have read. Nil unless all have passed, because a waiver can expire.
+    package var passedInputs: [String]? {
+        let hasPassed = findings.allSatisfy { $0.kind == .warning } && items.allSatisfy(\.isPresent)
+        return hasPassed && !inputDigests.isEmpty ? inputDigests : nil
+    }
 
     package init(_ findings: Finding...) { self.findings = findings }
 
@@ -95,6 +102,10 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
                 for finding in Self.lostSettings(in: fields[2]) { add(finding) }
             } else if ["update", "updates", "irreversible"].contains(fields[1]) {
                 observation.readUpdates(fields[1], Array(fields[2...]))
+            } else if fields[1] == "inputs" {
+                inputDigests.append(fields[2])
+            } else if fields[1] == "kexec" {
+                observation.readKexec(Array(fields[2...]))
             } else if let kind = RequiredArtifact.Kind(rawValue: fields[1]) {
                 let item = RequiredArtifact(
                     kind: kind,

@@ -83,7 +83,9 @@ extension SSHNodeShell {
             variables: job.variablesPerVersion.first ?? [:]
         )
         var own = PlaybookPreflightResult()
+        own.observation = result.observation
         try await run(script.step, on: job.target, script.variables, &own)
+        result.observation = own.observation
         for finding in own.findings {
             result.add(isAsked ? finding : .init(.warning, code: finding.code, finding.text, fix: finding.fix))
         }

@@ -51,6 +51,8 @@ package struct Cluster: Hashable, Sendable {
     package var etcdVersions: [String: Version] = [:]
     /// The known addresses and host names of the API servers.
     package var apiHosts: Set<String> = []
+    /// See `ClusterBackend.onlyAPIHost`. Nil for a snapshot.
+    package var connectedHost: String?
     /// The addresses and host names of external datastore servers, such as etcd, that the API servers are configured to
     /// use.
     package var datastoreHosts: Set<String> = []

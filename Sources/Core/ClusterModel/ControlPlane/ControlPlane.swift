@@ -28,6 +28,9 @@ package struct ControlPlane: Hashable, Sendable {
 
     /// Whether the node runs an API server or a datastore member.
     package func contains(_ node: String) -> Bool { servers[node] != nil || members[node] != nil }
+
+    /// True if the API stays redundant, and etcd keeps its quorum, without any one node. No members means external etcd.
+    package var isHighlyAvailable: Bool { servers.count >= 3 && (members.isEmpty || voters >= 3) }
 }
 
 extension ControlPlane {
@@ -72,6 +75,17 @@ extension Cluster {
     /// The control-plane roles of the nodes. Each access scans all pods.
     package var controlPlane: ControlPlane { ControlPlane(of: self) }
 
+    /// The control-plane nodes that a run does not need for its own connection, if the control plane is highly available.
+    package var spareControlPlaneNodes: Set<String> {
+        let controlPlane = controlPlane
+        // A loopback address leads to a node that is not known.
+        guard controlPlane.isHighlyAvailable, !["localhost", "127.0.0.1", "::1"].contains(connectedHost) else {
+            return []
+        }
+        let hosts = Set([connectedHost].compactMap(\.self)).withShortNames
+        return Set(nodes.filter { controlPlane.contains($0.name) && !$0.isHost(in: hosts) }.map(\.name))
+    }
+
     /// The same as `controlPlane.contains(name)`, but fast for a worker of a large cluster.
     package func isInControlPlane(_ name: String) -> Bool {
         if let node = node(name), node.roles(apiHosts: apiHosts, datastoreHosts: datastoreHosts.withShortNames).isEmpty,
@@ -108,7 +122,7 @@ extension Node {
 
     func isDatastoreHost(in hosts: Set<String>) -> Bool { isHost(in: hosts.withShortNames) }
 
-    private func isHost(in hosts: Set<String>) -> Bool {
+    fileprivate func isHost(in hosts: Set<String>) -> Bool {
         !hosts.isEmpty && !hosts.isDisjoint(with: namesAndAddresses)
     }
 }

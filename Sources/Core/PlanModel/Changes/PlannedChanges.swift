@@ -10,6 +10,8 @@ package struct PlannedChanges: Hashable, Sendable, Codable {
     private let otherKinds: [String: [String]]
     /// Nil if the playbook lists no updates.
     package var updates: PlannedUpdates?
+    /// The nodes that may reboot by kexec. Those of a group can prove it for each other. Nil without `policy.kexec`.
+    package var kexecGroups: [[String]]?
 
     package init(kinds: [String: String], updates: PlannedUpdates? = nil) {
         var groups = Dictionary(grouping: kinds.keys.sorted()) { kinds[$0, default: ""] }

@@ -15,6 +15,8 @@ package struct PackageUpdate: Hashable, Sendable, Codable {
 
     /// The name and the new version. This is what a node tests for the others.
     package var target: String { "\(name) \(to)" }
+
+    package var isKernel: Bool { needsReboot == true && ["linux-image", "kernel"].contains(where: name.hasPrefix) }
 }
 
 /// The updates that each machine gets. Each update is stored once, so the size does not grow with machines that are alike.

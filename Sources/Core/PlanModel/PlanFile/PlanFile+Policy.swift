@@ -41,6 +41,8 @@ struct PlanFilePolicy: Hashable, Codable {
     var startFirst: Bool?
     var startFirstByDefault: Bool?
     var alwaysDrain: Bool?
+    var kexec: Bool?
+    var controlPlaneBesideWorkers: [String]?
     var waivers: [WaiverEntry]?
 
     init(_ policy: MaintenancePolicy) {
@@ -57,6 +59,10 @@ struct PlanFilePolicy: Hashable, Codable {
         if !policy.steering { steering = false }
         if policy.rebalance { rebalance = true }
         if policy.alwaysDrain { alwaysDrain = true }
+        if policy.kexec { kexec = true }
+        if !policy.controlPlaneBesideWorkers.isEmpty {
+            controlPlaneBesideWorkers = policy.controlPlaneBesideWorkers.sorted()
+        }
         if policy.startFirst == .automatic {
             startFirstByDefault = true
         } else {
@@ -79,7 +85,8 @@ struct PlanFilePolicy: Hashable, Codable {
             startFirst: startFirst.map { $0 ? .always : .off } ?? (startFirstByDefault == true ? .automatic : nil),
             waivers: try readWaivers()
         )
-        policy.alwaysDrain = alwaysDrain == true
+        (policy.alwaysDrain, policy.kexec) = (alwaysDrain == true, kexec == true)
+        policy.controlPlaneBesideWorkers = Set(controlPlaneBesideWorkers ?? [])
         return policy
     }
 

@@ -22,6 +22,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
     private var controlPlaneNodes: [String]?
     private var updates: PlannedUpdates?
     private var methods: PlannedMethods?
+    private var passedChecks: [String: [String]]?
     private var findings: [PlanFileFinding]
     private var bounds: WaveAndEvictionLowerBounds
     private var estimate: EstimatedDurationRange?
@@ -42,6 +43,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         versionsWithoutWaves = plan.versionsWithoutWaves.isEmpty ? nil : plan.versionsWithoutWaves.map { "\($0)" }
         updates = plan.updates
         methods = plan.methods
+        passedChecks = plan.passedChecks.isEmpty ? nil : plan.passedChecks
         findings = plan.findings.map(PlanFileFinding.init)
         bounds = plan.bounds
         estimate = plan.estimate
@@ -63,7 +65,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         case tasks
         case controlPlaneNodes
         case updates
-        case methods
+        case methods, passedChecks
         case findings
         case bounds
         case estimate
@@ -91,6 +93,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         controlPlaneNodes = try container.decodeIfPresent([String].self, forKey: .controlPlaneNodes)
         updates = try container.decodeIfPresent(PlannedUpdates.self, forKey: .updates)
         methods = try container.decodeIfPresent(PlannedMethods.self, forKey: .methods)
+        passedChecks = try container.decodeIfPresent([String: [String]].self, forKey: .passedChecks)
         findings = try container.decodeIfPresent([PlanFileFinding].self, forKey: .findings) ?? []
         // These keys are optional, because a handwritten plan might omit them.
         bounds =
@@ -119,6 +122,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         try container.encodeIfPresent(controlPlaneNodes, forKey: .controlPlaneNodes)
         try container.encodeIfPresent(updates, forKey: .updates)
         try container.encodeIfPresent(methods, forKey: .methods)
+        try container.encodeIfPresent(passedChecks, forKey: .passedChecks)
         try container.encode(findings, forKey: .findings)
         try container.encode(bounds, forKey: .bounds)
         try container.encodeIfPresent(estimate, forKey: .estimate)
@@ -159,6 +163,7 @@ package struct PlanFile: Hashable, Sendable, Codable {
         )
         (plan.tasks, plan.controlPlaneNodes) = (tasks ?? [], Set(controlPlaneNodes ?? []))
         (plan.expectedProgress, plan.updates, plan.methods) = (expectedProgress ?? [], updates, methods)
+        plan.passedChecks = passedChecks ?? [:]
         for text in versionsWithoutWaves ?? [] {
             guard let version = Version(text) else {
                 throw .value(at: "versionsWithoutWaves", found: text, expected: "a version as v1.35.6")

@@ -74,10 +74,14 @@ struct NodeFitsEarlierWaveCheck {
         return nil
     }
 
-    /// Control-plane nodes must be drained alone. Returns a message if adding the node to the wave breaks this rule.
+    /// Control-plane nodes leave one at a time, and some of them alone. Returns a message if the node would break that.
     private var controlPlaneRejection: String? {
         let member = wave.nodes.first(where: controlPlane.contains)
+        let beside = plan.policy.controlPlaneBesideWorkers
         switch (controlPlane.contains(nodeName), member) {
+        case (false, let member?) where beside.contains(member): return nil
+        case (true, nil) where beside.contains(nodeName):
+            return index == 0 || wave.isCanary ? "workers test the playbook before \(nodeName) gets it" : nil
         case (true, let member?): return "control-plane nodes leave one at a time, and \(member) is out then"
         case (false, let member?): return "control-plane node \(member) is out then, and leaves alone"
         case (true, nil): return "\(nodeName) is of the control plane and leaves alone"
@@ -100,6 +104,8 @@ struct NodeFitsEarlierWaveCheck {
                 case .move(_, .missing, _): requiringAllMoves
                 // These moves are not sorted, and their order cannot keep a node out of a wave.
                 case .move(_, .leavesBeforeUser, _): false
+                // The trial lacks the earlier waves, and `controlPlaneRejection` has looked at them.
+                case .controlPlane(.withWorkers, _): false
                 default: true
                 }
             }

@@ -7,7 +7,7 @@ package import PlanModel
 package struct Planner: Sendable {
     private let cluster: Cluster
     private let ownCordons: [Waiver]
-    private let policy: MaintenancePolicy
+    private var policy: MaintenancePolicy
     private let request: PlanRequest
     private let playbook: PlaybookStoredInPlan?
     private let createdAt: Instant
@@ -66,6 +66,13 @@ package struct Planner: Sendable {
         }
         plan.estimate = estimates.estimate(of: plan, in: cluster)
         return plan
+    }
+
+    /// Returns the waves of a quick search that ignores `maxOut`.
+    package func planWithoutLimit() -> Plan {
+        var planner = self
+        (planner.policy.maxOut, planner.effort, planner.detail) = (.percent(100), 0, .waves)
+        return planner.plan()
     }
 
     /// Adds the control-plane machines without a Node object to the plan. The search for waves ignores them, because

@@ -25,7 +25,7 @@ struct FirstWorkerSearch {
         }
         var restSearch = search
         restSearch.isValid = { search.isValid(complete($0)) }
-        let found = restSearch.best(from: state)
+        let found = MixedWaveSearch(search: restSearch).best(from: state)
         return (complete(found.draft), found.end)
     }
 

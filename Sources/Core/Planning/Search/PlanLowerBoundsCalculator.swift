@@ -13,8 +13,10 @@ struct PlanLowerBoundsCalculator {
     init(indexed: IndexedCluster, ledger: PDBOrDefaultBudgetTable, task: WaveSearchInput, podsWaitingForNode: Set<Int>)
     {
         let nodes = task.nodes
+        let ownWaves = task.controlPlane.count - task.besideWorkers.count
         let waves = max(
-            task.controlPlane.count + Self.workerWaves(indexed, task),
+            ownWaves + Self.workerWaves(indexed, task),
+            task.controlPlane.count,
             Self.minWavesForCapacity(indexed, nodes, podsWaitingForNode)
         )
         bounds = WaveAndEvictionLowerBounds(
@@ -26,7 +28,7 @@ struct PlanLowerBoundsCalculator {
             ),
             evictions: Self.evictions(indexed, task, podsWaitingForNode, firstWorkers: 1)
         )
-        let later = waves - task.controlPlane.count - 1
+        let later = waves - ownWaves - 1
         evictionsInFewestWaves = Self.evictions(
             indexed,
             task,
@@ -83,14 +85,15 @@ struct PlanLowerBoundsCalculator {
 
     private static func workerWaves(_ indexed: IndexedCluster, _ task: WaveSearchInput) -> Int {
         func waves(_ count: Int, _ limit: Int) -> Int { count / limit + (count % limit == 0 ? 0 : 1) }
-        var bound = waves(task.workers.count, task.limits.maxOut)
+        let slots = task.workers.count + min(task.workers.count, task.besideWorkers.count + task.reservedSlots)
+        var bound = waves(slots, task.limits.maxOut)
         if task.limits.oneZoneAtATime {
             var zones: [Int: Int] = [:]
             for node in task.workers { zones[indexed.zone[node], default: 0] += 1 }
             bound = zones.values.reduce(0) { $0 + waves($1, task.limits.maxOut) }
         }
         if let canary = task.startsWithWorker ? 1 : task.canary, !task.workers.isEmpty {
-            bound = max(bound, 1 + waves(max(0, task.workers.count - max(1, canary)), task.limits.maxOut))
+            bound = max(bound, 1 + waves(max(0, slots - max(1, canary)), task.limits.maxOut))
         }
         let workers = Set(task.workers)
         for group in task.limits.groups {

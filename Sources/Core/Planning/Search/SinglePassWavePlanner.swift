@@ -82,8 +82,9 @@ package struct SinglePassWavePlanner: Sendable {
             isValid: draftCheck(writer)
         )
         let (draft, end) =
-            (task.startsWithWorker ? FirstWorkerSearch(search: search).best(from: start) : nil)
-            ?? search.best(from: start)
+            task.startsWithWorker
+            ? FirstWorkerSearch(search: search).best(from: start) ?? search.best(from: start)
+            : MixedWaveSearch(search: search).best(from: start)
         let planned = draft.waves.flatMap(\.nodes)
         let settled = Set(planned + draft.unplanned)
         let untriedNodes = task.nodes.filter { !settled.contains($0) }
@@ -144,7 +145,8 @@ package struct SinglePassWavePlanner: Sendable {
             primaryNodes: indexed.primaryNodes.intersection(nodes.filter { !indexed.isControlPlane($0) }),
             canary: policy.canary?.nodes,
             returnsNodes: request.returnsNodes,
-            startsWithWorker: startsWithWorker && !members.isEmpty && members.count < nodes.count
+            startsWithWorker: startsWithWorker && !members.isEmpty && members.count < nodes.count,
+            besideWorkers: Set(members.filter { policy.controlPlaneBesideWorkers.contains(cluster.nodes[$0].name) })
         )
     }
 }

@@ -59,8 +59,11 @@ struct WaveSearchInput: Sendable {
     var returnsNodes = true
     /// True if one worker goes before the control plane.
     var startsWithWorker = false
+    /// The control-plane nodes that may share a wave with workers.
+    var besideWorkers: Set<Int> = []
+    /// How many worker waves leave room for a control-plane node. They are the first ones after the canary.
+    var reservedSlots = 0
 
-    /// The control-plane nodes. Each gets its own wave.
     var controlPlane: [Int] { apiServerNodes + etcdNodes }
     var nodes: [Int] { controlPlane + workers }
 
@@ -68,11 +71,13 @@ struct WaveSearchInput: Sendable {
     ///
     /// Canary waves repeat until they cover as many nodes as the policy asks.
     func nextWave(after waves: [DraftWave]) -> (most: Int, isCanary: Bool) {
-        guard let canary else { return (limits.maxOut, false) }
-        let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }
-        guard let missing = CanaryPolicy.remainingNodes(of: canary, completed: watched, maxOut: limits.maxOut) else {
-            return (limits.maxOut, false)
+        if let canary {
+            let watched = waves.reduce(0) { $0 + ($1.isCanary ? $1.nodes.count : 0) }
+            if let missing = CanaryPolicy.remainingNodes(of: canary, completed: watched, maxOut: limits.maxOut) {
+                return (min(limits.maxOut, missing), true)
+            }
         }
-        return (min(limits.maxOut, missing), true)
+        let isReserved = reservedSlots > 0 && waves.count { !$0.isCanary } < reservedSlots
+        return (limits.maxOut - (isReserved ? 1 : 0), false)
     }
 }

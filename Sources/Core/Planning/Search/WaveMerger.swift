@@ -17,10 +17,9 @@ struct WaveMerger {
         }
         if smallest.count < 2 { return false }
         let (first, second) = (smallest[0], smallest[1])
-        return mayMerge(nodes: first.nodes.count + second.nodes.count, rounds: first.rounds + second.rounds)
+        return first.nodes.count + second.nodes.count <= start.task.limits.maxOut
+            && first.rounds + second.rounds <= maxRounds
     }
-
-    private func mayMerge(nodes: Int, rounds: Int) -> Bool { nodes <= start.task.limits.maxOut && rounds <= maxRounds }
 
     /// Returns the same plan in fewer waves. Nil if merging exceeds one of these limits:
     /// - Eviction batches may grow by 5%.
@@ -44,7 +43,8 @@ struct WaveMerger {
         var hasOriginalMoves = keepsOriginalMoves
         while !parts.isEmpty {
             let nodes = parts[0].nodes
-            guard let wave = nextWave(&parts, &state, hasOriginalMoves) else { return nil }
+            let most = start.task.nextWave(after: result.waves).most
+            guard let wave = nextWave(&parts, upTo: most, &state, hasOriginalMoves) else { return nil }
             result.waves.append(wave)
             hasOriginalMoves = hasOriginalMoves && wave.nodes == nodes
         }
@@ -61,6 +61,7 @@ struct WaveMerger {
     /// - Parameter hasOriginalMoves: True if all earlier waves are unchanged from the original plan.
     private func nextWave(
         _ parts: inout [DraftWave],
+        upTo most: Int,
         _ state: inout WaveSearchState,
         _ hasOriginalMoves: Bool
     ) -> DraftWave? {
@@ -69,7 +70,7 @@ struct WaveMerger {
         var (nodes, rounds) = (0, 0)
         for index in parts.indices {
             let part = parts[index]
-            if best != nil, part.isCanary || !mayMerge(nodes: nodes + part.nodes.count, rounds: rounds + part.rounds) {
+            if best != nil, part.isCanary || nodes + part.nodes.count > most || rounds + part.rounds > maxRounds {
                 continue
             }
             let trial =
@@ -89,55 +90,4 @@ struct WaveMerger {
         state = end
         return wave
     }
-}
-
-/// One or more waves of the original plan that are drained together. The wave is still open, so that one more part can
-/// join it without a new simulation of the others.
-private struct MergedWave {
-    private let parts: [DraftWave]
-    private var state: WaveSearchState
-    /// True if this is one wave with its original pod moves.
-    private let isOriginal: Bool
-
-    init(replaying part: DraftWave, in start: WaveSearchState) {
-        (parts, state, isOriginal) = ([part], start, true)
-        state.begin(replaying: part)
-    }
-
-    /// Nil if the pods of all parts do not fit together.
-    init?(adding part: DraftWave, to earlier: MergedWave?, in start: WaveSearchState) {
-        parts = (earlier?.parts ?? []) + [part]
-        isOriginal = false
-        // A wave with one batch of evictions has looser rules for pod affinity, so its moves might not hold with more.
-        let base = earlier.flatMap { $0.isOriginal || $0.state.wave.rounds == 1 ? nil : $0.state }
-        state = base ?? start
-        state.wave.rounds = max(state.wave.rounds, parts.reduce(0) { $0 + $1.rounds })
-        for node in base == nil ? parts.flatMap(\.nodes) : part.nodes {
-            guard state.mayJoin(node) else { return nil }
-            if state.join(node, WaveSearchState.PlacementOptions()) { continue }
-            guard state.join(node, WaveSearchState.PlacementOptions(allowsExtraRounds: true)) else { return nil }
-        }
-    }
-
-    /// Returns the merged wave, and the simulated state of the cluster when that wave has ended.
-    func completed() -> (wave: DraftWave, end: WaveSearchState) {
-        var end = state
-        let wave = end.completeWave(isControlPlane: false, isCanary: parts.contains(where: \.isCanary))
-        return (isOriginal ? parts[0] : wave, end)
-    }
-
-    /// True if this wave makes more pods move twice than draining `others` first, and then `part`.
-    func hasMoreDoubleMoves(than others: MergedWave, andThen part: DraftWave) -> Bool {
-        if state.wave.pods.allSatisfy({ state.phase[state.target[$0]] == .settled }) { return false }
-        let first = others.completed()
-        guard let second = MergedWave(adding: part, to: nil, in: first.end)?.completed() else { return false }
-        let merged = completed()
-        return merged.end.doubleMoves(merged.wave) > second.end.doubleMoves(first.wave)
-            + second.end.doubleMoves(second.wave)
-    }
-}
-
-extension WaveSearchState {
-    /// The number of the wave's pods that must move twice, because their target node is drained in a later wave.
-    fileprivate func doubleMoves(_ wave: DraftWave) -> Int { wave.moves.count { phase[$0.to] == .pending } }
 }

@@ -67,9 +67,8 @@ struct FirstNodeTest: Sendable {
     ) -> Decision? {
         let time = watchTime(of: node, in: run)
         guard let start = run.nodes[node]?.lastStepEnd else { return nil }
-        // The run watches the node again after a resume or a repair, because it has not seen the node in between.
-        let restarts = [run.session.resumedAt, run.recorded.lastRepairAt].compactMap(\.self)
-        let end = restarts.map { $0 + min(time, Self.maxRepeatedWatch) }.reduce(start + time, max)
+        // A repair has changed the node, so it is watched again.
+        let end = max(start + time, run.recorded.lastRepairAt.map { $0 + min(time, Self.maxRepeatedWatch) } ?? start)
         guard run.now < end else { return nil }
         let reason: LocalizableMessage = "\(node) is watched for \(DurationFormatter.text(time)) after its last step"
         let mayMove =

@@ -3,6 +3,8 @@ package struct MachineChange: Hashable, Sendable, Codable {
     package enum Kind: String, Hashable, Sendable, Codable, CaseIterable {
         /// The record has these versions also if they have not changed.
         case kernel, system, kubelet, runtime
+        /// The UTC date of the last boot through the firmware. A kexec does not change it.
+        case firmwareBoot
         /// `after` is the reason for the reboot.
         case reboot
         case package
@@ -10,6 +12,8 @@ package struct MachineChange: Hashable, Sendable, Codable {
         case service
         /// A part of the Node object, such as a label or an allocatable amount.
         case node
+
+        package var title: String { self == .firmwareBoot ? "last firmware boot" : rawValue }
     }
 
     package var kind: Kind
@@ -30,8 +34,8 @@ package struct MachineChange: Hashable, Sendable, Codable {
 
     /// For example, `package libc6: 2.36-8 -> 2.36-9`.
     package var text: String {
-        let subject = [kind.rawValue, name].compactMap(\.self).joined(separator: " ")
-        if kind == .reboot { return "\(subject): \(after ?? "")" }
+        let subject = [kind.title, name].compactMap(\.self).joined(separator: " ")
+        if kind == .reboot || kind == .firmwareBoot { return "\(subject): \(after ?? "")" }
         return "\(subject): \(before ?? "none")" + (before == after ? ", as before" : " -> \(after ?? "none")")
     }
 }

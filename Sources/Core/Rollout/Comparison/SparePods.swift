@@ -83,7 +83,7 @@ struct SparePods: Sendable {
     ) -> [RunEffect] {
         let tried = spareMoves[node, default: []]
         guard tried.count < limit, run.nodes[node]?.isInPlace != true, EvictionLimits.freeEvictionSlots(in: run) > 0,
-            let liveNode = cluster.node(node)
+            ControlPlaneBesideWorkers.evictionPause(in: run) == nil, let liveNode = cluster.node(node)
         else { return [] }
         let expected =
             cluster.pods(on: node).filter { !$0.isFinished }

@@ -60,10 +60,12 @@ struct EarlyStarts: Sendable {
     mutating func earlyStarts(during wave: Wave, _ cluster: WatchedClusterCache, in run: RunView) -> Decision {
         guard run.spec.pace == .eager, !wave.isCanary, run.session.firstNode.name == nil, !run.isServerSlow,
             hasFreeNodeSlot(cluster, in: run), run.session.surprises.allowsEarlyStarts(cluster),
-            !StuckPods.isWorkloadStuck(in: cluster, run), !run.session.inFlight.contains(where: \.isEarlyStartProof)
+            !StuckPods.isWorkloadStuck(in: cluster, run), !ControlPlaneBesideWorkers.isWaiting(in: run),
+            !run.session.inFlight.contains(where: \.isEarlyStartProof)
         else {
             return .idle
         }
+        if let pause = ControlPlaneBesideWorkers.evictionPause(in: run) { return Decision(otherWaits: [pause]) }
         let coming = wavesToJoin(wave, in: run)
         guard let next = coming.first, run.now >= searchPausedUntil else { return .idle }
         let due = max(
@@ -148,12 +150,15 @@ struct EarlyStarts: Sendable {
             holds[node] = precheck?.blockingLimit(on: node)
             return holds[node] != nil
         }
+        let holdsControlPlane =
+            run.startsWithWorker && run.currentWave.map { PlaybookTest.isPlaybookUntested(for: $0, in: run) } == true
         var selected: [String] = []
         func call(_ candidates: some Sequence<String>) {
             for node in candidates {
                 if selected.count == Self.maxEarlyStartCandidates { return }
                 guard run.nodes[node]?.phase == .pending, !isHeld(node), Self.mayStartEarly(node, cluster, in: run),
-                    InPlaceProof.mayStartEarly(node, cluster, in: run)
+                    InPlaceProof.mayStartEarly(node, cluster, in: run),
+                    !(holdsControlPlane && run.session.liveControlPlaneNodes.contains(node))
                 else { continue }
                 if run.comparison.services.backendLosingItsServers(with: selected + [node], in: run) == nil {
                     selected.append(node)

@@ -37,7 +37,7 @@ struct InPlaceSession: Sendable {
             witnesses.remove(node)
             guard let progress = run.nodes[node], progress.isInPlace, !progress.isUntouched else { return }
             disturbances[node] = disturbances[node] ?? "the node failed in place: \(reason)"
-        case .inPlaceProofAdvanced: witnesses.remove(node)
+        case .inPlaceProofAdvanced, .aheadAdvanced: witnesses.remove(node)
         case .uncordoned, .skipped, .leftCordoned:
             witnesses.remove(node)
             clearedAt[node] = nil

@@ -10,12 +10,12 @@ struct StartWitness: NodeRule {
     }
 
     static func isDue(on node: String, in run: RunView) -> Bool {
-        guard run.stopReason == nil, run.session.inPlace.clearedAt[node] != nil,
-            !run.session.inPlace.witnesses.contains(node),
-            let progress = run.nodes[node], progress.method == .drain, progress.isUntouched,
-            run.isWaitingForFirstStep(node)
+        guard run.stopReason == nil, !run.session.inPlace.witnesses.contains(node), let progress = run.nodes[node],
+            progress.isUntouched, run.isWaitingForFirstStep(node)
         else { return false }
-        return InPlaceProof.stage(of: node, in: run) == .needsWitness && InPlaceProof.hasFollower(node, in: run)
+        if run.recorded.ahead.needsWitness(on: node, in: run) { return true }
+        return run.session.inPlace.clearedAt[node] != nil && progress.method == .drain
+            && InPlaceProof.stage(of: node, in: run) == .needsWitness && InPlaceProof.hasFollower(node, in: run)
     }
 
     /// True if the node's probe pod must outlive the check that has created it.
@@ -33,5 +33,13 @@ struct EndWitness: NodeRule {
 
     fileprivate static func isDue(on node: String, in run: RunView) -> Bool {
         run.session.inPlace.witnesses.contains(node) && !run.recorded.stopsAfterCurrentStep
+    }
+}
+
+/// The witness of an installation ahead must end before the reboot.
+struct EndWitnessAfterFirstStep: NodeRule {
+    func decide(for node: NodeInWave, in run: RunView) -> Decision? {
+        guard node.progress.stepsDone > 0, run.spec.aheadCandidates.contains(node.name) else { return nil }
+        return EndWitness().decide(for: node, in: run)
     }
 }

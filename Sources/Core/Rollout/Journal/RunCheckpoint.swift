@@ -91,7 +91,7 @@ package struct RunCheckpoint: Sendable {
         recentEvents.removeAll { entry in
             if case .podRestarted = entry.event { return end.since(entry.at) >= RecordedRun.restartMemory }
             if entry.event.isNodeBaseline { return false }
-            if case .inPlaceProofAdvanced = entry.event { return false }
+            if entry.event.isProofForOthers { return false }
             return !entry.event.isProbeUnavailable && entry.event.node.map(settled.contains) == true
         }
         // Keep `resumed` events only if nodes have failed, because a resume retries those nodes.
@@ -205,6 +205,14 @@ extension RunEvent {
     fileprivate var takesNodeOut: Bool {
         switch self {
         case .nodeFailed, .nodeSuspected: true
+        default: false
+        }
+    }
+
+    fileprivate var isProofForOthers: Bool {
+        switch self {
+        case .aheadAdvanced(_, let step): step != .installed && step != .notPossible
+        case .inPlaceProofAdvanced, .kexecAdvanced: true
         default: false
         }
     }

@@ -19,6 +19,8 @@ extension RecordedRun {
             addRestart(of: pod, uid: uid, on: node, count: count, at: instant)
         case .undoRequested(let node, _): beginUndo(of: node, at: instant)
         case .inPlaceProofAdvanced(let node, let step): inPlaceProofs[node] = step
+        case .aheadAdvanced(let node, let step): ahead.record(step, of: node, at: instant)
+        case .kexecAdvanced(let node, let step): kexec.record(step, of: node)
         case .machineRecorded(let node): machinesToCompare.insert(node)
         case .machineCompared(let node, _, let hasPassed): if hasPassed { machinesToCompare.remove(node) }
         case .machineReset(let node, let bootID): resets[node] = bootID
@@ -131,6 +133,7 @@ extension RecordedRun {
         requiredNodes = session.requiredNodes.map { Set($0) }
         if let changes = session.changes, changes != self.changes {
             (self.changes, spec.testGroups) = (changes, TestGroups(changes, nodes: Array(nodes.keys)))
+            kexec.setGroups(changes.kexecGroups ?? [])
         }
         for list in session.steps {
             for node in list.nodes {

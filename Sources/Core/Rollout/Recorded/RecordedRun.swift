@@ -20,6 +20,8 @@ package struct RecordedRun: Sendable {
     package internal(set) var skippedChecks: [SkippedCheck: Set<String?>] = [:]
     /// The last thing that each node has shown about the in-place method.
     var inPlaceProofs: [String: InPlaceProof.Step] = [:]
+    var ahead = AheadProof()
+    package internal(set) var kexec = KexecProof()
     /// The pods that have restarted on maintained nodes, by UID.
     var restarts: [String: PodRestarts] = [:]
     /// When a node that had failed last passed its checks. Only a later step can test the playbook.

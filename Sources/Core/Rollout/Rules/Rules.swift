@@ -40,6 +40,8 @@ enum Rules {
         WatchServices(),
         WaitForStartingPods(),
         TestFirstNode(),
+        InstallKernelsAhead(),
+        ChangeDefaultKernels(),
     ]
 
     static let run: [any RunRule] = [
@@ -63,6 +65,7 @@ enum Rules {
         RebalancePods(),
         WaitForConnections(),
         WaitForServicesAtEnd(),
+        WaitForDefaultKernels(),
         FinishRun(),
     ]
 
@@ -93,6 +96,7 @@ enum Rules {
         ChooseMethod(),
         KeepPodsForFirstNode(),
         PauseEvictions(),
+        PauseEvictionsForControlPlane(),
         EvictPods(),
         WaitForUsersOfStayingPods(),
         WaitForBudgetsOfStayingPods(),
@@ -102,13 +106,16 @@ enum Rules {
     ]
 
     private static let step: [any NodeRule] = [
+        WaitForKernelAhead(),
         ConfirmInPlace(),
         WaitForFirstNode(),
         WaitForMaintainedNodes(),
         WaitForServicesBeforeStep(),
         TryConnections(),
         RunBeforeDrain(),
+        WaitForDrainsBesideControlPlane(),
         StartWitness(),
+        EndWitnessAfterFirstStep(),
         WaitForMaintenanceSlot(),
         RunNextStep(),
     ]

@@ -78,9 +78,18 @@ struct PrepareNodes: RunRule {
         let others: LocalizableMessage = waiting.count > 1 ? " and \(waiting.count - 1, "other node")" : ""
         let reason: LocalizableMessage = "\(first)\(others): the preparation of the playbook has to end"
         let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
-        return Decision.wait(wait).beside(WaveWork.continueStartedNodes(of: wave, cluster, in: &run)).adding(
-            next.map { .prepare(node: $0) }
-        )
+        return Decision.wait(wait).beside(WaveWork.continueStartedNodes(of: wave, cluster, in: &run))
+            .adding(next.map { .prepare(node: $0) }).beside(baseline(before: wave, cluster, in: &run))
+    }
+
+    /// The preparation of package updates only downloads, so it cannot change what works.
+    private func baseline(before wave: Wave, _ cluster: WatchedClusterCache, in run: inout RunView) -> Decision {
+        guard run.recorded.changes?.updates?.groups.contains(where: { !$0.packages.isEmpty }) == true else {
+            return .idle
+        }
+        let work = UpcomingWork.upcomingWork(wave, cluster, in: run)
+        guard WindowWaits.nextWindowStart(for: work.duration, in: run) == run.now else { return .idle }
+        return RecordBaseline().decide(before: work, in: &run) ?? .idle
     }
 
     /// The number is limited, because all nodes might pull the same images.

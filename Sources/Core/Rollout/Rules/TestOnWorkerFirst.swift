@@ -18,7 +18,7 @@ struct TestOnWorkerFirst: RunRule {
             !servers.contains(node) && run.nodes[node]?.phase == .pending
                 && !ExternalChanges.isBlockedExternally(node, cluster, in: run)
         }
-        guard let index = waves.firstIndex(where: { $0.nodes.contains(where: mayGoFirst) }), index > 0,
+        guard let index = waves.firstIndex(where: { $0.nodes.contains(where: mayGoFirst) }),
             let worker = waves[index].nodes.first(where: mayGoFirst)
         else { return nil }
         let reason: LocalizableMessage = "no worker has tested the playbook, so \(worker) has to go before \(server)"

@@ -5,8 +5,6 @@ import PlanModel
 ///
 /// Each part changes its own variables. New state gets a new part.
 struct RunSession: Sendable {
-    /// When this process took the run up. Nil for the first process.
-    var resumedAt: Instant?
     /// What the run as a whole waited for at the last decision.
     var runWait: WaitDescription?
     /// What each node waited for at the last decision.
@@ -32,6 +30,7 @@ struct RunSession: Sendable {
     var commands = NodeCommands()
     var surprises = Surprises()
     var inPlace = InPlaceSession()
+    var ahead = AheadInstallations()
 
     /// Gives an action up, so that no result is expected for it.
     mutating func drop(_ effect: RunEffect) {

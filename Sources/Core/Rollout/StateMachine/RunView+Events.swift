@@ -12,7 +12,7 @@ extension RunView {
         session.earlyStarts.resumeSearch(at: now)
         switch event {
         case .resumed, .aborting, .undoRequested:
-            (session, comparison) = (RunSession(resumedAt: instant), ComparisonSession())
+            (session, comparison) = (RunSession(), ComparisonSession())
             session.cordons = CordonTracker(resuming: recorded)
         case .waveAdmitted: session.waveStart.resetTimeout()
         case .waveFinished:
@@ -32,7 +32,9 @@ extension RunView {
     }
 
     private mutating func updateSession(of node: String, after event: RunEvent, at instant: Instant) {
-        if !spec.inPlaceCandidates.isEmpty { session.inPlace.apply(event, on: node, in: self) }
+        if !spec.inPlaceCandidates.isEmpty || !spec.aheadCandidates.isEmpty {
+            session.inPlace.apply(event, on: node, in: self)
+        }
         switch event {
         case .startedEarly:
             session.waveStart.startCooldown(in: self)

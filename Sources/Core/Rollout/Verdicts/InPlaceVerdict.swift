@@ -12,6 +12,9 @@ package enum InPlaceVerdict {
     {
         let isUnchanged = run.nodes[node]?.changedSteps.isEmpty == true
         let reason = obstacle?.text ?? (isUnchanged ? "the steps changed nothing, and so proved nothing" : nil)
+        if run.spec.aheadCandidates.contains(node) {
+            return [.aheadAdvanced(node: node, step: reason.map { .failed(reason: $0) } ?? .witnessSurvived)]
+        }
         return [.inPlaceProofAdvanced(node: node, step: reason.map { .failed(reason: $0) } ?? .witnessSurvived)]
     }
 

@@ -9,6 +9,8 @@ package struct Playbook: Codable, Hashable, Sendable {
     package var needed: NeededScripts
     /// The script that prints the files which the steps replace. Nil if the steps always need a drained node.
     package var inPlace: String?
+    /// The script that installs a new kernel on a node in service. The first step completes its work, and can undo it.
+    package var installAhead: String?
     package var stages: [RoleSpecificPlaybookSteps]
     /// How long a node may take to come back from a reboot.
     package var rebootTimeout: Duration

@@ -90,6 +90,8 @@ struct PlaybookReader {
         playbook.needed.isJoined = isJoined
         // An included file knows only what its own steps replace.
         playbook.inPlace = document["inPlace"].flatMap(reader.script) ?? (extendsIncludedSteps ? nil : playbook.inPlace)
+        playbook.installAhead =
+            document["installAhead"].flatMap(reader.script) ?? (extendsIncludedSteps ? nil : playbook.installAhead)
         playbook.stages += ownStages.map(\.stage)
         return playbook
     }

@@ -61,6 +61,7 @@ package struct PlaybookSummary: Encodable, Sendable {
     /// The script that decides whether a node needs maintenance, or those of all parts of a joined playbook.
     var needed: String?
     var inPlace: String?
+    var installAhead: String?
     var rebootTimeout: String
     var roles: [NodeRoleSteps]
     var once: [ClusterLevelStep]?
@@ -75,7 +76,7 @@ package struct PlaybookSummary: Encodable, Sendable {
         functions = playbook.functions
         nodes = playbook.nodes?.map(\.name)
         needed = playbook.needed.canSkipNodes ? playbook.needed.all.joined(separator: "\n# or\n") : nil
-        inPlace = playbook.inPlace
+        (inPlace, installAhead) = (playbook.inPlace, playbook.installAhead)
         rebootTimeout = DurationSyntax.format(playbook.rebootTimeout)
         inputs = playbook.inputs.map {
             Input(
@@ -165,6 +166,10 @@ extension PlaybookSummary {
         if let inPlace {
             lines += ["", "works in place on the nodes where pods depend on no file that changes"]
             if withScripts { lines += inPlace.split(separator: "\n").map { "  \($0)" } }
+        }
+        if let installAhead {
+            lines += ["", "installs a new kernel one turn ahead"]
+            if withScripts { lines += installAhead.split(separator: "\n").map { "  \($0)" } }
         }
         lines += formatSection("checks that change nothing", \.preflight, withScripts)
         lines += formatSection("before any node leaves service", \.prepare, withScripts)

@@ -14,7 +14,7 @@ package enum PlaybookYAMLSection: String, CaseIterable, Sendable {
         case .document:
             [
                 "name", "description", "inputs", "needed", "prepare", "stages", "steps", "rebootTimeout", "nodes",
-                "needsPatch", "requires", "include", "preflight", "once", "inPlace",
+                "needsPatch", "requires", "include", "preflight", "once", "inPlace", "installAhead",
             ]
         case .input: ["description", "default", "required", "secret"]
         case .requires: ["purpose", "distributions", "systems", "programs"]

@@ -7,8 +7,8 @@ extension PolicySettingDefinition {
         PolicySettingDefinition(
             "maxOut",
             \.maxOut,
-            .nodeLimit,
-            Flag("max-out", of: [.plan], "How many nodes may be unavailable at once, for example 3 or 10%.")
+            PolicyValueParser.nodeLimit.optional(),
+            Flag("max-out", of: [.plan], "How many nodes may be unavailable at once, such as 3 or 10% (the default).")
         ),
         PolicySettingDefinition(
             "perZone",
@@ -105,7 +105,13 @@ extension PolicySettingDefinition {
             "alwaysDrain",
             \.alwaysDrain,
             .toggle,
-            Flag("always-drain", of: [.plan], "Drain every node, also for updates that could be installed in place.")
+            Flag("always-drain", of: [.plan], "Drain every node before any update is installed on it.")
+        ),
+        PolicySettingDefinition(
+            "kexec",
+            \.kexec,
+            .toggle,
+            Flag("kexec", of: [.plan], "Reboot by kexec, without the firmware, where that is safe.")
         ),
         PolicySettingDefinition("pullImages", \.pullImages, .toggle),
         PolicySettingDefinition("checkConnections", \.checkConnections, .toggle),

@@ -82,8 +82,8 @@ package struct PolicySettings: Hashable, Sendable {
         }
     }
 
-    /// How many nodes may be out of service at once.
-    package var maxOut = CountOrPercent.count(1)
+    /// How many nodes may be out of service at once. Nil for the default, which a signed order brings with it.
+    package var maxOut: CountOrPercent?
     /// How many nodes of one zone may be out of service at once. Nil sets no limit.
     package var maxOutPerZone: CountOrPercent?
     package var pools: [PoolMaxUnavailableSetting] = []
@@ -97,8 +97,10 @@ package struct PolicySettings: Hashable, Sendable {
     /// If true, pods are moved from full nodes to emptier ones after the last node is maintained.
     package var rebalance = false
     package var startFirst = StartFirstMode.automatic
-    /// If true, no node is maintained in place.
+    /// If true, nothing is installed on a node that has its pods.
     package var alwaysDrain = false
+    /// If true, machines reboot by kexec where that is safe.
+    package var kexec = false
     /// If true, other nodes pull the images of a workload's last healthy pod before its node is drained.
     package var pullImages = true
     /// If true, a run compares connections to pods and from pods before and after the maintenance.

@@ -105,7 +105,7 @@ package struct SettingsFileTemplate: Sendable {
     private var policyLines: [String] {
         var lines = [
             "policy:", "  # How many nodes may be out of service at the same time: a number, or a share such as 10%.",
-            "  maxOut: 1",
+            "  maxOut: 10%",
             "  # How many pods of a workload may be away at the same time if it has no PodDisruptionBudget.",
             "  defaultBudget: 1",
         ]

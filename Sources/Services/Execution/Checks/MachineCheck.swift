@@ -81,7 +81,12 @@ actor MachineCheck: ReturnCheck {
     func finish(_ job: NodePlaybookSteps, after facts: MachineVerdict.Facts) async throws {
         let name = job.target.node
         if case .compared(let machine) = facts, !machine.hasKernelTrial { return }
-        do { try await checks.machines?.finishKernelTrial(of: job) } catch { try enforce(.unreadable(error), on: name) }
+        do {
+            try await checks.machines?.finishKernelTrial(
+                of: job,
+                keepsOldDefault: run.recorded.kexec.keepsOldDefault(name)
+            )
+        } catch { try enforce(.unreadable(error), on: name) }
         if case .compared = facts { return }
         try await skip(.machine, on: name, because: "the earlier state of \(name) cannot be read")
     }

@@ -142,7 +142,7 @@ package struct RunLengthEstimator {
             let hasFirstWorker = aloneCount > 0
             let parts = nodes.prefix(aloneCount).map { [$0] } + [Array(nodes.dropFirst(aloneCount))]
             for (position, part) in parts.enumerated() where !part.isEmpty {
-                let isAlone = position < aloneCount || part.contains { roles[$0] != .worker }
+                let isAlone = position < aloneCount || part.allSatisfy { roles[$0] != .worker }
                 let isObserved = wave.isCanary && part.last == nodes.last
                 let isFirst = hasFirstWorker || index == 0 || plan.waves[index - 1].version != wave.version
                 let hasNext =

@@ -60,6 +60,8 @@ actor EffectPerformer: RunPart {
         case .runStep(let node, let step, let bootID):
             return try await parts.steps.performStep(step, on: node, rebootedFrom: bootID)
         case .undoStep(let node, let step): return try await parts.steps.undo(step, on: node)
+        case .installAhead(let node): return try await parts.kernels.installAhead(on: node)
+        case .changeDefaultKernel(let node): return try await parts.kernels.changeDefaultKernel(on: node)
         case .runTask(let task): return try await parts.tasks.perform(task)
         case .awaitScript(let task): return try await parts.tasks.checkEarlierScript(of: task)
         case .copyNodeMetadata(let node, let replacement):

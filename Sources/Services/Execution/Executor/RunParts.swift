@@ -9,6 +9,7 @@ struct RunParts: Sendable {
     let scripts: ScriptSupervisor
     let guards: StepGuard
     let preparer: NodePreparer
+    let kernels: KernelWorker
     let steps: StepRunner
     let commands: NodeCommandRunner
     let tasks: TaskRunner
@@ -28,7 +29,8 @@ struct RunParts: Sendable {
         scripts = ScriptSupervisor(executor)
         guards = StepGuard(executor, lease: lease, watch: watch, progress: progress, machines: checks.machines)
         preparer = NodePreparer(executor, guards: guards, scripts: scripts, images: checks.images)
-        steps = StepRunner(executor, guards: guards, scripts: scripts, machines: checks.machines)
+        kernels = KernelWorker(executor, guards: guards, preparer: preparer)
+        steps = StepRunner(executor, guards: guards, scripts: scripts, machines: checks.machines, kernels: kernels)
         commands = NodeCommandRunner(executor, guards: guards, scripts: scripts)
         tasks = TaskRunner(
             executor,

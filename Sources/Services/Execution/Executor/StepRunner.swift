@@ -12,12 +12,20 @@ actor StepRunner: RunPart {
     private let guards: StepGuard
     private let scripts: ScriptSupervisor
     private let machines: MachineCheck
+    private let kernels: KernelWorker
 
-    init(_ executor: RunExecutor, guards: StepGuard, scripts: ScriptSupervisor, machines: MachineCheck) {
+    init(
+        _ executor: RunExecutor,
+        guards: StepGuard,
+        scripts: ScriptSupervisor,
+        machines: MachineCheck,
+        kernels: KernelWorker
+    ) {
         self.executor = executor
         self.guards = guards
         self.scripts = scripts
         self.machines = machines
+        self.kernels = kernels
     }
 
     func performStep(_ step: Int, on node: String, rebootedFrom: String?) async throws -> [RunEvent] {
@@ -63,6 +71,7 @@ actor StepRunner: RunPart {
             try await machines.recordMachine(of: job)
         }
         stepGuard.bootCheck = await machines.bootCheck(for: node)
+        kernels.allowKexec(on: node, in: &stepGuard.bootCheck)
         guard run.shouldRunSteps(on: node) else { return [] }
         let wasBegun = run.nodes[node]?.stepBegan == true
         tell(.stepStarted(node: node))

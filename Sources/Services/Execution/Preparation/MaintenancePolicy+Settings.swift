@@ -9,7 +9,7 @@ extension MaintenancePolicy {
     /// - Parameter file: the name of the settings file, for messages.
     package init(_ settings: PolicySettings, file: String) throws {
         self.init(
-            maxOut: settings.maxOut,
+            maxOut: settings.maxOut ?? Self.defaultMaxOut,
             perZone: settings.maxOutPerZone,
             pools: settings.pools.map { NodePoolMaxUnavailable(selector: $0.selector, maxOut: $0.maxOut) },
             oneZoneAtATime: settings.oneZoneAtATime,
@@ -21,7 +21,7 @@ extension MaintenancePolicy {
             startFirst: settings.startFirst,
             waivers: try settings.waivers.enumerated().map { try $1.waiver(at: $0, of: file) }
         )
-        alwaysDrain = settings.alwaysDrain
+        (alwaysDrain, kexec) = (settings.alwaysDrain, settings.kexec)
     }
 }
 

@@ -71,6 +71,7 @@ package struct PlaybookStepsByNode: Sendable {
             byNode[name] = makeJob(on: target(node), as: role, from: node.kubeletVersion)
             if name != offNode { byNode[name]?.addSteps(of: playbook, for: role, isUpgrade: isUpgrade) }
             byNode[name]?.inPlace = inPlace
+            byNode[name]?.installAhead = inPlace == nil ? nil : playbook.installAhead
         }
         if plan.hasEtcdSnapshot, playbook.mainLocation == .node, let first {
             byNode[first]?.preflight.append(EtcdSnapshot.preflight)

@@ -46,6 +46,7 @@ extension RunStateMachineConfiguration {
             timeouts: RunTimeouts(timeouts)
         )
         (tasks, controlPlaneNodes) = (plan.tasks, plan.controlPlaneNodes)
+        controlPlaneBesideWorkers = plan.policy.controlPlaneBesideWorkers
         maxConcurrentEvictions = rules.maxConcurrentEvictions
         (isUnattended, onlyFinishesStartedNodes) = (rules.startSettings.maintenance != nil, rules.startsNoWave)
         (startsWithOneNode, reopeningTimeout) = (true, .seconds(2))

@@ -9,11 +9,13 @@ struct MachinePreflightFindings: Sendable {
     private(set) var findings: [Finding] = []
     private(set) var requiredFiles: [RequiredPlaybookArtifact] = []
     let observations: [String: MachineObservation]
+    let passedChecks: [String: [String]]
 
     /// Converts the preflight results (by node name) into findings. Also collects the files and images that the nodes
     /// need.
     init(_ results: [String: PlaybookPreflightResult], of playbook: Playbook, in cluster: Cluster) {
         observations = results.mapValues(\.observation)
+        passedChecks = results.compactMapValues(\.passedInputs)
         var required: [RequiredPlaybookArtifact: RequiredPlaybookArtifact] = [:]
         var gaps: [PlaybookPreflightResult.Finding: [String]] = [:]
         for (node, result) in results.sorted(by: { $0.key < $1.key }) {

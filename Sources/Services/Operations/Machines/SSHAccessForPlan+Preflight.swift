@@ -29,6 +29,9 @@ extension SSHAccessForPlan {
         let shared = try makeSharedFolder()
         defer { if let shared { _ = tryOrLog { try FileManager.default.removeItem(atPath: shared) } } }
         let work = jobs.jobsWithWork.filter { nodes.contains($0.target.node) }.map { job in
+            var job = job
+            job.variables["EVENKEEL_PASSED_CHECKS"] = plan.reusableChecks(on: job.target.node, at: context.time.now)
+                .joined(separator: " ")
             var checks = NodePreflightChecks(
                 target: job.target,
                 requires: requires,

@@ -27,6 +27,7 @@ package enum ClusterSource: Hashable, Sendable {
         }
         return try await access.withBackend(settings) { backend in
             var cluster = try await backend.snapshot()
+            cluster.connectedHost = backend.onlyAPIHost
             if let request { try await cluster.addFacts(for: request, from: backend) }
             await cluster.findOwnersWithHealthCheck(settings, through: backend.ownerHealth)
             let gap = await cluster.comparisonGap(for: request, on: backend)

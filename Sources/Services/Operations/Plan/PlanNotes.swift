@@ -70,6 +70,9 @@ package struct PlanNotes: Codable {
     package var presentVersions: PresentVersions?
     /// Nil if the first worker is the test for all others.
     package var firstNodes: FirstNodes?
+    /// Nil if `maxOut` hardly lengthens the run.
+    package var limitCost: LimitCost?
+    package var kexec: KexecForecast?
     /// A hash of the waves as the planner validated them, to detect later edits.
     private var provenFingerprint: String?
 
@@ -80,7 +83,7 @@ package struct PlanNotes: Codable {
         case objectives, windows, inherited, rebalance, terms, runOptions, machinesChecked, requiredFiles,
             suggestedPlaybook, plannedBy, upToDate
         case cluster, clusterFolder, measuredNodes, estimateBasis, notChecked, presentVersions, windowSettings
-        case firstNodes, freezes, timeZone, customer, reason, isOfOrder, controlPlane
+        case firstNodes, freezes, timeZone, customer, reason, isOfOrder, controlPlane, limitCost, kexec
         case provenFingerprint = "proven"
     }
 }

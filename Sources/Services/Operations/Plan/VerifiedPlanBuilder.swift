@@ -54,9 +54,11 @@ struct VerifiedPlanBuilder: Sendable {
         let isCompared = settings.policy.checkConnections && cluster.wording == PlatformSpecificTerminology()
         let usualWatch = isCompared ? playbook?.work.playbook.defaultFirstNodeWatch : nil
         estimator.firstNodeWatch = request.returnsNodes ? settings.policy.watchFirstNode ?? usualWatch ?? .zero : .zero
+        var policy = balancer.limiting(policyAccepting(ownCordonsIn: request, policy, at: now), in: cluster)
+        policy.controlPlaneBesideWorkers = controlPlaneBesideWorkers(of: request, policy)
         var planner = Planner(
             cluster: cluster,
-            policy: balancer.limiting(policyAccepting(ownCordonsIn: request, policy, at: now), in: cluster),
+            policy: policy,
             request: request,
             playbook: playbook?.embeddedPlaybook,
             createdAt: now,
@@ -94,6 +96,7 @@ struct VerifiedPlanBuilder: Sendable {
             plan.estimate = plan.estimate.map { durations.reduce($0, +) }
         }
         estimator.observations = checked?.observations ?? [:]
+        plan.passedChecks = checked?.passedChecks ?? [:]
         let machines = Set(plan.nodes + plan.request.machines.map(\.name))
         plan.updates = PlannedUpdates(
             byNode: estimator.observations.compactMapValues(\.packages).filter { machines.contains($0.key) }
@@ -119,11 +122,27 @@ struct VerifiedPlanBuilder: Sendable {
         notes.estimateDetails = length?.details ?? measured.assumptions.description
         notes.machinesChecked = checked != nil
         notes.firstNodes = FirstNodes(of: plan, in: cluster, estimator)
+        notes.limitCost = LimitCost(of: plan, in: cluster, planner, estimator)
+        notes.kexec = KexecForecast(
+            of: plan,
+            in: cluster,
+            estimator,
+            hasResetCommand: settings.nodeCommands.reset != nil
+        )
         let unchecked = UncheckedTopic.allCases.filter { $0.applies(to: plan, in: cluster) }
         notes.notChecked = unchecked.isEmpty ? nil : unchecked.map(\.rawValue)
         notes.requiredFiles = checked.flatMap { $0.requiredFiles.isEmpty ? nil : $0.requiredFiles }
         if playbook == nil { notes.suggestedPlaybook = try fit.suggestion() }
         return PlanFileContent(plan: plan, notes: notes)
+    }
+
+    private func controlPlaneBesideWorkers(of request: PlanRequest, _ policy: MaintenancePolicy) -> Set<String> {
+        guard request.purpose == .maintenance, playbook?.playbook.mayStartWithWorker == true,
+            cluster.wording == PlatformSpecificTerminology(), policy.nodesOut(of: cluster.nodes.count) > 1
+        else { return [] }
+        let selected = Set(cluster.nodes.filter(request.includes).map(\.name))
+        return selected.allSatisfy(cluster.controlPlane.contains)
+            ? [] : cluster.spareControlPlaneNodes.intersection(selected)
     }
 
     /// Replaces the planner's estimate, which is made of measured times or of wide default ranges.

@@ -108,6 +108,7 @@ package struct PreparedRun {
         if !request.settings.policy.alwaysDrain {
             let candidates = Set(machines.jobs.byNode.filter { $0.value.inPlace != nil && $0.value.logsIn }.keys)
             outline.inPlaceCandidates = candidates.subtracting(plan.methods?.drainedNodes ?? [])
+            outline.aheadCandidates = Set(machines.jobs.byNode.filter { $0.value.installAhead != nil }.keys)
         }
         self.spec = outline
         (self.choice, self.poweredOffNode, inputs) = (choice, offNode, work.publicInputs)
@@ -179,6 +180,14 @@ package struct PreparedRun {
         let found = observations.compactMapValues(\.packages)
         run.changes.updates = PlannedUpdates(byNode: found.merging(changes.updates?.byNode ?? [:]) { now, _ in now })
         run.spec.inPlaceCandidates.subtract(run.changes.updates?.rebootingNodes ?? [])
+        let newKernels = run.changes.updates?.groups.filter { $0.packages.contains(where: \.isKernel) }
+        run.spec.aheadCandidates.formIntersection(newKernels?.flatMap(\.nodes) ?? [])
+        if choice.plan.policy.kexec, run.changes.kexecGroups == nil {
+            run.changes.kexecGroups = KexecFit.groups(
+                of: observations.filter { spec.steps[$0.key] != nil },
+                run.changes
+            )
+        }
         run.machines.jobs.limitUpdates(to: run.changes.updates)
         return run
     }

@@ -62,7 +62,7 @@ struct ReportRunTables {
         let rows = report.runs.flatMap { run in
             (run.changes ?? []).map { line -> [ReportText] in
                 [
-                    (line.change.name.map(ReportText.name) ?? .words(line.change.kind.rawValue)).with(.name(run.id)),
+                    (line.change.name.map(ReportText.name) ?? .words(line.change.kind.title)).with(.name(run.id)),
                     line.change.before.map(ReportText.verbatim) ?? .empty,
                     line.change.after.map(ReportText.verbatim) ?? .empty,
                     .names(line.nodes, limit: line.nodes.count),

@@ -27,7 +27,9 @@ extension Document {
             let cells = zip(NodeEvidence.headings, entry.cells).dropFirst().map {
                 ReportText.list([.text($0), $1], separator: ": ")
             }
-            let versions = entry.versions.filter { $0.kind != .kernel && $0.before != $0.after }.map {
+            let versions = entry.versions.filter {
+                $0.kind == .firmwareBoot || $0.kind != .kernel && $0.before != $0.after
+            }.map {
                 ReportText.text($0.text)
             }
             return Section(blocks: [.heading(entry.cells[0])] + (cells + versions).map { .paragraph($0) })
@@ -58,7 +60,7 @@ extension Document {
         return evidence.map(\.versions).withoutRepeats.filter { !$0.isEmpty }.flatMap { changes -> [Block] in
             let rows = changes.map { change -> [ReportText] in
                 [
-                    change.name.map(ReportText.name) ?? .words(change.kind.rawValue), .name(change.before ?? "—"),
+                    change.name.map(ReportText.name) ?? .words(change.kind.title), .name(change.before ?? "—"),
                     .name(change.after ?? "—"),
                 ]
             }

@@ -160,8 +160,12 @@ struct TextReportSummary {
     }
 
     private var changes: [Line] {
-        let all = report.runs.flatMap { $0.changes ?? [] }.filter {
-            $0.change.kind == .kernel || $0.change.before != $0.change.after
+        let all = report.runs.flatMap { $0.changes ?? [] }.filter { line in
+            switch line.change.kind {
+            case .kernel: true
+            case .firmwareBoot: false
+            default: line.change.before != line.change.after
+            }
         }
         var texts = all.prefix(Self.maxChanges).map { "\(writer.write(.names($0.nodes))): \($0.change.text)" }
         if all.count > texts.count {

@@ -124,6 +124,7 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
             expected: expected
         )
         outline.startsWithOneNode = true
+        outline.controlPlaneBesideWorkers = plan.policy.controlPlaneBesideWorkers
         outline.inPlaceCandidates = plan.methods?.nodes { $0.method == .inPlace || $0.isProof == true } ?? []
         outline.testGroups = TestGroups(PlannedChanges(of: plan, in: input.cluster), nodes: plan.nodes)
         let jobs = plan.nodes.map { name in

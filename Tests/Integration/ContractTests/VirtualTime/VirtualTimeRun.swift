@@ -253,7 +253,8 @@ struct VirtualTimeRun {
             return []
         case .delete, .undoStep, .steer, .checkGate, .wake, .conclude, .copyNodeMetadata, .evacuate, .deleteNode,
             .awaitScript, .deleteProbePod, .reachPods, .observeServices, .measureNode, .tryConnections,
-            .recheckPermission, .runBeforeDrain, .runAfterReturn, .inspectFileUsers, .startWitness, .endWitness:
+            .recheckPermission, .runBeforeDrain, .runAfterReturn, .inspectFileUsers, .startWitness, .endWitness,
+            .installAhead, .changeDefaultKernel:
             return []
         }
     }

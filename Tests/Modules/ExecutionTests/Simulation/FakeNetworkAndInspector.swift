@@ -117,7 +117,12 @@ final class FakeInspector: MachineInspector {
     func sandboxImage(of job: NodePlaybookSteps) -> String? { nil }
     func needsRebootAfterUndo(_ job: NodePlaybookSteps) -> Bool { false }
 
-    func finishKernelTrial(of job: NodePlaybookSteps) { keptKernels.withLock { _ = $0.insert(job.target.node) } }
+    func beginInstallAhead(of job: NodePlaybookSteps) -> Bool { true }
+    func problemOfKernelAhead(of job: NodePlaybookSteps) -> String? { nil }
+
+    func finishKernelTrial(of job: NodePlaybookSteps, keepsOldDefault: Bool) {
+        if !keepsOldDefault { keptKernels.withLock { _ = $0.insert(job.target.node) } }
+    }
 
     func recordMachine(of job: NodePlaybookSteps, node: Node?) throws -> Bool {
         guard canRecord else { throw DiskIsFull() }
@@ -133,4 +138,13 @@ final class FakeInspector: MachineInspector {
             lines: loss(job.target.node).map { ["trial", "before\t\($0)", "after\tfile//etc/fstab\t1"] } ?? ["trial"]
         )
     }
+}
+
+struct FakeInPlaceInspector: InPlaceInspector {
+    var users: [String: InPlaceObstacle] = [:]
+    var harmToWitness: InPlaceObstacle?
+
+    func obstacle(of job: NodePlaybookSteps) -> InPlaceObstacle? { users[job.target.node] }
+    func startWitness(of job: NodePlaybookSteps, podUID: String, api: TCPEndpoint) -> InPlaceObstacle? { nil }
+    func endWitness(of job: NodePlaybookSteps) -> InPlaceObstacle? { harmToWitness }
 }

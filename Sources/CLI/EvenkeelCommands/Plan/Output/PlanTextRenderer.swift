@@ -43,6 +43,7 @@ struct PlanTextRenderer {
         parts += effects.screenParagraphs(style)
         parts.append(
             PlannedChangesRenderer(plan, notes).lines(style) + PlannedMethodsRenderer(plan, terms).lines(style)
+                + KexecRenderer(plan: plan, notes: notes).lines(style)
         )
         parts += [startFirstLines, acceptedFindingLines, copiedMetadata, WaveTableRenderer(plan, terms, style).lines]
         if plan.hasWork, let warning = plan.playbook?.operatorStepWarning {
@@ -81,9 +82,15 @@ struct PlanTextRenderer {
     }
 
     private func estimateLines(indent: Int) -> [String] {
-        guard plan.hasWork, let basis = notes.estimateBasis else { return [] }
+        guard plan.hasWork else { return [] }
+        let limit = notes.limitCost.map {
+            "The limit of \($0.limit.counted("node")) adds about \(DurationFormatter.text(.seconds($0.addedSeconds))). "
+                + "The cluster allows --max-out \($0.safeNodes)."
+        }
         let margin = String(repeating: " ", count: indent)
-        return TextWrapper.lines(TerminalText.sanitized(basis), width: style.textWidth, first: margin, rest: margin)
+        return [notes.estimateBasis, limit].compactMap(\.self).flatMap {
+            TextWrapper.lines(TerminalText.sanitized($0), width: style.textWidth, first: margin, rest: margin)
+        }
     }
 
     private var startFirstLines: [String] {

@@ -134,6 +134,15 @@ struct RunLogFormatter {
             "\(node): the probe pod has kept its connection, so nodes of this kind may keep their pods"
         case .inPlaceProofAdvanced(let node, .failed(let reason)):
             "\(node): all nodes of this kind are drained from now on: \(reason)"
+        case .aheadAdvanced(let node, .installed): "\(node): the new kernel is installed ahead of its turn"
+        case .aheadAdvanced(let node, .failed(let reason)):
+            "\(node): nodes of this kind get their kernel only after the drain: \(reason)"
+        case .kexecAdvanced(let node, .kexecBegan):
+            "\(node): the old kernel stays the default, until a node of this kind has passed its firmware"
+        case .kexecAdvanced(let node, .firmwareBegan): "\(node): proves the boot through the firmware"
+        case .kexecAdvanced(let node, .defaultChanged): "\(node): the new kernel is the default"
+        case .kexecAdvanced(let node, .gaveUp(let reason)):
+            "\(node): nodes of this kind reboot through the firmware from now on: \(reason)"
         case .drained(let node): "\(node): drained"
         case .rebooting(let node, _, _): "\(node): reboots"
         case .stepFinished(let node, _, let report): step(report, on: node)

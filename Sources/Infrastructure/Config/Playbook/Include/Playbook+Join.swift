@@ -26,6 +26,7 @@ extension Playbook {
         if !other.needed.all.isEmpty { needed = other.needed }
         needed.isJoined = isJoined
         inPlace = other.rolesWithSteps.isEmpty ? other.inPlace ?? inPlace : other.inPlace
+        installAhead = other.rolesWithSteps.isEmpty ? other.installAhead ?? installAhead : other.installAhead
     }
 
     private mutating func joinKeys(of other: Playbook) {
@@ -34,6 +35,7 @@ extension Playbook {
             [rebootTimeout, other.rebootTimeout].filter { $0 != Self.defaultRebootTimeout }.max() ?? rebootTimeout
         needed.join(other.needed, ownRoles: rolesWithSteps, otherRoles: other.rolesWithSteps)
         inPlace = inPlace.flatMap { own in other.inPlace.map { "\(own)\n\($0)" } }
+        installAhead = nil
     }
 
     /// Returns the keys in which `other` contradicts this playbook, so that one of the two values would be lost.

@@ -6,7 +6,7 @@ runs:
     says: [UNKNOWN, evenkeel verify]
     neverSays: [No PodDisruptionBudget is broken]
   - run: |
-      sed 's/"maxOut" : "1"/"maxOut" : 2/' plan.json > mine.json; evenkeel plan show mine.json
+      sed 's/"maxOut" : "10%"/"maxOut" : 2/' plan.json > mine.json; evenkeel plan show mine.json
     exit: 1
     says: ["mine.json: policy.maxOut must be a text in quotes"]
   - run: |

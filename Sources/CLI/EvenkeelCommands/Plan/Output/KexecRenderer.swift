@@ -1,0 +1,41 @@
+import ClusterModel
+import Operations
+import PlanModel
+import Reporting
+
+/// Renders which nodes reboot by kexec, or what kexec would save.
+struct KexecRenderer {
+    let plan: Plan
+    let notes: PlanNotes
+
+    private static let maxNames = 3
+
+    func lines(_ style: TextLayoutOptions) -> [String] {
+        guard plan.hasWork, let summary else { return [] }
+        let items = (notes.kexec?.obstacles ?? [:]).sorted { $0.key < $1.key }.map { reason, nodes in
+            let isShort = nodes.count <= Self.maxNames || style.isVerbose
+            return "firmware: \(reason) (\(isShort ? nodes.joined(separator: ", ") : nodes.count.counted("node")))"
+        }
+        return TextWrapper.lines(summary, width: style.textWidth, rest: "    ")
+            + items.flatMap {
+                TextWrapper.lines(TerminalText.sanitized($0), width: style.textWidth, first: "    ", rest: "      ")
+            }
+    }
+
+    private var summary: String? {
+        guard let forecast = notes.kexec else {
+            return plan.policy.kexec && notes.machinesChecked != true
+                ? "The run reboots by kexec where that is safe. Plan with --ssh to see where." : nil
+        }
+        let (nodes, time) = (forecast.nodes.counted("node"), DurationFormatter.text(.seconds(forecast.savedSeconds)))
+        guard plan.policy.kexec else {
+            return "With --kexec, \(nodes) would skip the firmware, and save about \(time)."
+        }
+        guard forecast.nodes > 0 else {
+            return "No node can reboot by kexec. One of each kind has to boot through its firmware."
+        }
+        return "kexec: \(nodes)\(forecast.savedSeconds > 0 ? ", which saves about \(time)" : ""). "
+            + "One more of each kind proves the boot through its firmware."
+            + (forecast.lacksResetCommand ? " Without `resetCommand`, a machine that hangs needs a reset by hand." : "")
+    }
+}
