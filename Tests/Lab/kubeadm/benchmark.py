@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from benchmark_cluster import BAD_PATCH, LIBRARY_PATCH, prepare, slow_down_reboots
+from benchmark_cluster import BAD_PATCH, KERNEL_PATCH, LIBRARY_PATCH, prepare, slow_down_reboots
 from benchmark_contenders import CONTENDERS, REBOOT, Contender, Task
 from benchmark_results import Results, Setting
 from benchmark_trial import run_trial
@@ -34,23 +34,23 @@ def log(text: str) -> None:
 
 def parse_options() -> argparse.Namespace:
     names = [each.name for each in CONTENDERS]
-    defaults = [each.name for each in CONTENDERS if each.is_default]
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
-    parser.add_argument("--contenders", nargs="+", choices=names, default=defaults, help="the tools to compare")
+    parser.add_argument("--contenders", nargs="+", choices=names, default=names, help="the tools to compare")
     parser.add_argument("--rounds", type=int, default=3, help="how often each tool reboots all workers")
     parser.add_argument("--bad-patches", type=int, default=1, help="how often each tool applies the bad patch")
     parser.add_argument("--library-patches", type=int, default=0, help="how often each tool updates a library")
+    parser.add_argument("--kernel-patches", type=int, default=0, help="how often each tool installs and boots a kernel")
     parser.add_argument("--workers", type=int, default=6, help="the number of workers, from 2 to 19")
     parser.add_argument("--limit", type=int, default=2, help="how many workers may be out at once")
-    parser.add_argument("--reboot-seconds", type=int, default=0, help="the mean time that a rebooting worker is off")
+    parser.add_argument("--reboot-seconds", type=int, default=0, help="the mean time of a firmware, which kexec skips")
     options = parser.parse_args()
-    if not 0 <= options.reboot_seconds <= 120:
-        parser.error("--reboot-seconds must be from 0 to 120")
+    if not 0 <= options.reboot_seconds <= 300:
+        parser.error("--reboot-seconds must be from 0 to 300")
     if not 1 <= options.limit < options.workers <= 19:
         parser.error("--limit must be at least 1 and below --workers, and the lab has at most 19 workers")
-    counts = (options.rounds, options.bad_patches, options.library_patches)
+    counts = (options.rounds, options.bad_patches, options.library_patches, options.kernel_patches)
     if min(counts) < 0 or sum(counts) == 0:
-        parser.error("--rounds, --bad-patches and --library-patches must not be negative, and one of them must be at least 1")
+        parser.error("--rounds and the numbers of patches must not be negative, and one of them must be at least 1")
     return options
 
 
@@ -59,12 +59,14 @@ def schedule(contenders: Sequence[Contender], options: argparse.Namespace) -> It
     for kind, count, step in (
         ("reboot", options.rounds, REBOOT),
         ("library-patch", options.library_patches, LIBRARY_PATCH),
+        ("kernel-patch", options.kernel_patches, KERNEL_PATCH),
         ("bad-patch", options.bad_patches, BAD_PATCH),
     ):
         for index in range(count):
             first = index % len(contenders)
             for contender in (*contenders[first:], *contenders[:first]):
-                yield ScheduledTrial(f"{kind}-{index + 1}-{contender.name}", contender, step, index + 1)
+                if step != KERNEL_PATCH or contender.patches_kernels:
+                    yield ScheduledTrial(f"{kind}-{index + 1}-{contender.name}", contender, step, index + 1)
 
 
 def start_cluster(cluster: Cluster, program: Path, reboot_seconds: int) -> Evenkeel:

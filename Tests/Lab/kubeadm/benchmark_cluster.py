@@ -12,6 +12,7 @@ from bad_steps import MARK, NO_FORWARDING, changed_nodes
 from checks import expect_equal
 from cluster import Cluster, wait_until
 from in_place import ZLIB, offer, on_workers
+from kernels import install_boot_loader, offer_new_kernel, reboot_workers
 
 SLOW_NODE = "worker-2"
 SLOW_NODE_SECONDS = 10
@@ -19,6 +20,10 @@ BAD_PATCH = f"touch {MARK}; {NO_FORWARDING.script}"
 WORKLOAD_KINDS = {"web": "deployment", "db": "statefulset", "cart": "deployment", "solo": "deployment"}
 LIBRARY = "library"
 LIBRARY_PATCH = f"apt-get update; apt-get install --yes --only-upgrade {LIBRARY}"
+KERNEL_PATCH = "apt-get upgrade --yes --with-new-pkgs"
+DOWNLOAD = f"apt-get update; {KERNEL_PATCH} --download-only"
+# The time of depmod and of the initramfs on a server, and that of the other packages of a monthly patch.
+KERNEL_SECONDS, OTHER_SECONDS = 45, 20
 
 # The nodes of each workload's pods.
 Placement = dict[str, list[str]]
@@ -36,15 +41,23 @@ def prepare(cluster: Cluster) -> None:
     cluster.kubectl("patch", "deployment", "coredns", "--namespace", "kube-system", "--patch", json.dumps(patch))
     for name, count in replicas(cluster).items():
         cluster.kubectl("scale", WORKLOAD_KINDS[name], name, "--namespace", "shop", "--replicas", str(count))
-    old_boots = boot_ids(cluster)
+    install_boot_loader(cluster)
     with ThreadPoolExecutor() as pool:
         list(pool.map(partial(prepare_worker, cluster), cluster.workers))
-    wait_until("all workers have rebooted", lambda: not old_boots & boot_ids(cluster))
+    # Evenkeel reads how long the last boot took. After this reboot, the first trial finds the same as the others.
+    reboot_workers(cluster)
 
 
 def offer_library_patch(cluster: Cluster) -> None:
     on_workers(cluster, f"dpkg --purge {LIBRARY}")
     offer(cluster, LIBRARY, files={f"/usr/lib/{LIBRARY}.so": ZLIB})
+
+
+def offer_kernel_patch(cluster: Cluster) -> str:
+    """Returns the version of the kernel."""
+    on_workers(cluster, f"dpkg --purge {LIBRARY}")
+    offer(cluster, LIBRARY, f"sleep {OTHER_SECONDS}")
+    return offer_new_kernel(cluster, f"sleep {KERNEL_SECONDS}")
 
 
 def expect_library_patch(cluster: Cluster) -> None:
@@ -67,8 +80,6 @@ def prepare_worker(cluster: Cluster, node: str) -> None:
     folder = "/etc/systemd/system/kubelet.service.d"
     cluster.ssh(node, f"mkdir -p {folder}; echo '{unit}' >{folder}/benchmark.conf")
     install_python(cluster, node)
-    # Evenkeel reads how long the last boot took. After this reboot, the first trial finds the same as the others.
-    cluster.attempt("ssh", "-F", str(cluster.folder / "ssh_config"), node, "systemctl reboot")
 
 
 def starting_placement(cluster: Cluster, round_number: int) -> Placement:
@@ -130,10 +141,6 @@ def has_tainted_worker(cluster: Cluster) -> bool:
 
 def workload(pod: Any) -> str:
     return str(pod["metadata"]["labels"]["app"])
-
-
-def boot_ids(cluster: Cluster) -> set[str]:
-    return {node["status"]["nodeInfo"]["bootID"] for node in cluster.get("nodes", *cluster.workers)["items"]}
 
 
 def repair(cluster: Cluster) -> None:

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
-from benchmark_cluster import LIBRARY_PATCH, repair
+from benchmark_cluster import KERNEL_PATCH, LIBRARY_PATCH, repair
 from cluster import HERE, LAB, Cluster
 from constants import WORKERS
 from evenkeel import Evenkeel
@@ -47,7 +47,8 @@ class Contender:
     title: str
     # The contender runs during the block, and is stopped at its end.
     start: Callable[[Task], AbstractContextManager[Started]]
-    is_default: bool = True
+    # Only such a contender takes part in a kernel patch.
+    patches_kernels: bool = False
 
 
 @contextmanager
@@ -86,7 +87,7 @@ def plan_and_run(options: tuple[str, ...], task: Task) -> Iterator[Started]:
     playbook = task.logs / "patch.yaml"
     if task.step == REBOOT:
         step = ["--playbook", "kernel-reboot", "--input", "FORCE=yes"]
-    elif task.step == LIBRARY_PATCH:
+    elif task.step in (LIBRARY_PATCH, KERNEL_PATCH):
         step = ["--playbook", "os-patch"]
     else:
         playbook.write_text(f"name: patch\nsteps:\n- name: patch\n  run: {task.step}\n")
@@ -113,8 +114,9 @@ CONTENDERS = [
     Contender("one-by-one", "`kubectl drain`, one by one", partial(kubectl_loop, "batches", limit=1)),
     Contender("batches", "`kubectl drain`, in batches", partial(kubectl_loop, "batches")),
     Contender("careful", "`kubectl drain`, one node first and then batches", partial(kubectl_loop, "careful")),
-    Contender("rolling", "`kubectl drain`, rolling", partial(kubectl_loop, "rolling"), is_default=False),
+    Contender("fair", "`kubectl drain`, rolling", partial(kubectl_loop, "rolling"), patches_kernels=True),
     Contender("ansible", "Ansible with `serial`", ansible),
-    Contender("evenkeel", "Evenkeel", partial(plan_and_run, ())),
+    Contender("evenkeel", "Evenkeel", partial(plan_and_run, ()), patches_kernels=True),
+    Contender("kexec", "Evenkeel with `--kexec`", partial(plan_and_run, ("--kexec",)), patches_kernels=True),
     Contender("stop-first", "Evenkeel with `--no-start-first`", partial(plan_and_run, ("--no-start-first",))),
 ]

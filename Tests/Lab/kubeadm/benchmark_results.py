@@ -6,7 +6,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from statistics import median
 
-from benchmark_cluster import BAD_PATCH, LIBRARY_PATCH
+from benchmark_cluster import BAD_PATCH, KERNEL_PATCH, LIBRARY_PATCH
 from benchmark_contenders import CONTENDERS, REBOOT
 from benchmark_trial import IDLE_SECONDS, Trial
 from checks import REPLICATED_SERVICES
@@ -50,9 +50,9 @@ class Results:
             f"{setting.cores} cores of {setting.processor}; {setting.workers} workers, at most {setting.limit} out."
         ]
         if setting.reboot_seconds:
-            parts.append(f"A worker that reboots is off for {setting.reboot_seconds} s on average.")
-        reboots, library_patches, bad_patches = (
-            [trial for trial in self.trials if trial.step == step] for step in (REBOOT, LIBRARY_PATCH, BAD_PATCH)
+            parts.append(f"The simulated firmware takes {setting.reboot_seconds} s on average.")
+        reboots, library_patches, kernel_patches, bad_patches = (
+            [trial for trial in self.trials if trial.step == step] for step in (REBOOT, LIBRARY_PATCH, KERNEL_PATCH, BAD_PATCH)
         )
         if reboots:
             parts += ["A reboot of all workers, as median (range):", maintenance_table(reboots)]
@@ -61,6 +61,8 @@ class Results:
             parts += ["Evenkeel's first estimate:", estimate_table(reboots)]
         if library_patches:
             parts += ["A library patch on all workers, as median (range):", maintenance_table(library_patches)]
+        if kernel_patches:
+            parts += ["A kernel patch on all workers, as median (range):", maintenance_table(kernel_patches)]
         if bad_patches:
             parts += ["A bad patch:", bad_patch_table(bad_patches)]
         parts += [f"No result: {failure}" for failure in self.failures]

@@ -8,10 +8,12 @@ from bad_steps import changed_nodes
 from benchmark_audit import AuditCounts, AuditLog
 from benchmark_cluster import (
     BAD_PATCH,
+    DOWNLOAD,
+    KERNEL_PATCH,
     LIBRARY_PATCH,
-    boot_ids,
     expect_library_patch,
     fewest_evictions,
+    offer_kernel_patch,
     offer_library_patch,
     repair,
     restore_placement,
@@ -21,6 +23,8 @@ from benchmark_contenders import REBOOT, Contender, Started, Task
 from checks import expect, expect_equal
 from client import ServiceCounts
 from cluster import Cluster
+from in_place import on_workers
+from kernels import boot_ids, expect_kernel
 
 MAX_SECONDS = 3600
 # After a bad patch, a contender may wait for many minutes. It is stopped when it has ended no pod and has harmed no
@@ -56,6 +60,9 @@ def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
     task.logs.mkdir()
     if task.step == LIBRARY_PATCH:
         offer_library_patch(cluster)
+    kernel = offer_kernel_patch(cluster) if task.step == KERNEL_PATCH else None
+    if kernel and contender.name == "fair":
+        on_workers(cluster, DOWNLOAD)
     placement = starting_placement(cluster, round_number)
     restore_placement(cluster, placement)
     old_boots = boot_ids(cluster)
@@ -76,10 +83,12 @@ def run_trial(contender: Contender, task: Task, round_number: int) -> Trial:
     if has_bad_patch:
         expect(bool(harmed), "no node got the bad patch")
     else:
-        expect_equal("boots that have not ended", old_boots & boot_ids(cluster), set() if task.step == REBOOT else old_boots)
+        expect_equal("boots that have not ended", old_boots & boot_ids(cluster), set() if task.step == REBOOT or kernel else old_boots)
         expect_equal("cordoned nodes", [node for node in cluster.workers if cluster.is_cordoned(node)], [])
-    if task.step == LIBRARY_PATCH:
+    if task.step in (LIBRARY_PATCH, KERNEL_PATCH):
         expect_library_patch(cluster)
+    if kernel:
+        expect_kernel(cluster, kernel)
     return Trial(
         contender=contender.name,
         round_number=round_number,

@@ -2,7 +2,7 @@
 # peer-kubectl.sh batches|careful|rolling LIMIT SSH-CONFIG STEP NODE...: the benchmark's loop around `kubectl drain`.
 # With `batches`, LIMIT nodes start together when the batch before is done. With `careful`, the first node goes alone,
 # and a batch is done only when all workloads are Ready. With `rolling`, a node starts as soon as another one is done.
-# STEP is `reboot`, or a script. The loop starts no more nodes after a failure.
+# STEP is `reboot`, or a script, after which a node reboots if that is due. The loop starts no more nodes after a failure.
 set -euo pipefail
 order=$1 limit=$2 ssh_config=$3 step=$4
 shift 4
@@ -14,15 +14,14 @@ boot_and_readiness() {
 }
 
 maintain() {
-  local node=$1 old_boot=none state end
+  local node=$1 old_boot=none output state end
   log "$node: drain"
   kubectl drain "$node" --ignore-daemonsets --delete-emptydir-data --timeout 6m
   log "$node: step"
-  if [ "$step" = reboot ]; then
+  [ "$step" = reboot ] || output=$(as_root "$node" "$step; ls /run/reboot-required 2>/dev/null || :")
+  if [ "$step" = reboot ] || [[ $output = */run/reboot-required ]]; then
     # The reboot may close the connection before ssh has the exit code.
     old_boot=$(as_root "$node" 'cat /proc/sys/kernel/random/boot_id; systemctl reboot') || [ -n "$old_boot" ]
-  else
-    as_root "$node" "$step"
   fi
   end=$((SECONDS + 600))
   until state=$(boot_and_readiness "$node") && [[ $state != "$old_boot "* && $state = *" True" ]]; do
