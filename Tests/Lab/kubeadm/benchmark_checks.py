@@ -1,48 +1,18 @@
 #!/usr/bin/env -S python3 -B
 """Measures what `plan upgrade --ssh` costs the machines of a real cluster. `make bench SECTION=checks` calls this."""
 
-import base64
-import os
-import struct
 import sys
 import time
 from statistics import median
-from typing import NamedTuple
 
+from accounting import Cost, start_accounting, stop_accounting
 from benchmark_results import table
-from cluster import Cluster, Shape, lab_folder
+from cluster import Cluster, Shape, lab_folder, wait_until
 from constants import ETCD_WAIVER, NEW, OLD
 from e2e import reserved_lab
 from evenkeel import RIGHTS, Evenkeel
 
 ROUNDS = 3
-FILE = "/root/accounting"
-# The user time and the system time in `struct acct_v3`: see acct(5).
-RECORD = struct.Struct("32x HH 28x")
-
-
-class Cost(NamedTuple):
-    processes: int
-    cpu_seconds: float
-
-
-def set_accounting_file(cluster: Cluster, node: str, perl_value: str) -> None:
-    """The nodes have no program for the system call acct(2)."""
-    number = {"x86_64": 163, "aarch64": 89}[os.uname().machine]
-    cluster.ssh(node, f"perl -e 'syscall({number}, my $file = {perl_value}) == 0 or die $!'")
-
-
-def start_accounting(cluster: Cluster, node: str) -> None:
-    cluster.ssh(node, f": >{FILE}")
-    set_accounting_file(cluster, node, f'"{FILE}"')
-
-
-def stop_accounting(cluster: Cluster, node: str) -> Cost:
-    set_accounting_file(cluster, node, "0")
-    records = list(RECORD.iter_unpack(base64.b64decode(cluster.ssh(node, f"base64 {FILE}"))))
-    # Each time is in hundredths of a second, with 13 bits of mantissa and an exponent to the base 8.
-    ticks = sum((value & 0x1FFF) << (3 * (value >> 13)) for record in records for value in record)
-    return Cost(len(records), ticks / 100)
 
 
 def measure(cluster: Cluster, evenkeel: Evenkeel) -> dict[str, Cost]:
@@ -50,6 +20,16 @@ def measure(cluster: Cluster, evenkeel: Evenkeel) -> dict[str, Cost]:
         start_accounting(cluster, node)
     evenkeel.succeed("plan", "upgrade", "--to", NEW, *ETCD_WAIVER, "--playbook", "kubeadm-upgrade", "--ssh")
     return {node: stop_accounting(cluster, node) for node in cluster.nodes}
+
+
+def seconds_of_plan_and_start(evenkeel: Evenkeel) -> tuple[float, float]:
+    """The second figure ends with the run's first cordon."""
+    start = time.monotonic()
+    evenkeel.plan("upgrade", "--to", NEW, *ETCD_WAIVER, "--ssh", playbook="kubeadm-upgrade")
+    planned = time.monotonic()
+    with evenkeel.started("run", "plan.json"):
+        wait_until("the first wave starts", lambda: "wave 1: checked" in evenkeel.log.read_text())
+        return planned - start, time.monotonic() - planned
 
 
 def main() -> None:
@@ -60,6 +40,7 @@ def main() -> None:
         cluster.start()
         evenkeel = Evenkeel(program, cluster, [RIGHTS])
         rounds = [measure(cluster, evenkeel) for _ in range(ROUNDS)]
+        plan, start = seconds_of_plan_and_start(evenkeel)
     rows = [
         [
             node,
@@ -69,6 +50,7 @@ def main() -> None:
         for node in cluster.nodes
     ]
     print(f"The medians of {ROUNDS} plans:\n\n{table(['node', 'CPU seconds', 'processes'], rows)}")
+    print(f"\nOne more plan took {plan:.0f} s, and its run {start:.0f} s until the first cordon.")
 
 
 if __name__ == "__main__":

@@ -33,7 +33,7 @@ from rollback import rollback
 from single_pod import safe_defaults, start_first
 from staged_order import staged_order
 from unattended import maintain_pod, maintain_service
-from upgrades import two_minors, upgrade, upgrade_and_reboot
+from upgrades import reused_checks, two_minors, upgrade, upgrade_and_reboot
 from way_back import way_back
 from whole_site import whole_site
 
@@ -58,6 +58,7 @@ WITHOUT_PROBE = (HERE / "rbac-without-probe.yaml",)
 
 CASES = [
     Case("upgrade-and-reboot", TINY, upgrade_and_reboot),
+    Case("reused-checks", TINY, reused_checks),
     Case("upgrade", LARGE, upgrade),
     Case("replace-control-plane", LARGE, replace_control_plane),
     Case("two-minors", Shape(1, 2, (OLDEST, OLD, NEW)), two_minors),

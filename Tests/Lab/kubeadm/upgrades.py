@@ -1,5 +1,6 @@
 """The cases about upgrades with the playbook kubeadm-upgrade."""
 
+from accounting import start_accounting, stop_accounting
 from checks import (
     expect,
     expect_always_ready,
@@ -32,6 +33,22 @@ def upgrade_and_reboot(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_equal("drains of worker-1", output.count("worker-1: drained"), 1)
     expect_in_service(cluster)
     return f"both nodes have {NEW}, and the worker got its kernel and its reboot in the same drain"
+
+
+def reused_checks(cluster: Cluster, evenkeel: Evenkeel) -> str:
+    """After the plan, only the worker changes."""
+    start_accounting(cluster, "cp-1")
+    evenkeel.plan("upgrade", "--to", NEW, *ETCD_WAIVER, "--ssh", playbook="kubeadm-upgrade")
+    of_plan = stop_accounting(cluster, "cp-1").processes
+    cluster.ssh("worker-1", "echo 'maxPods: many' >>/var/lib/kubelet/config.yaml")
+
+    start_accounting(cluster, "cp-1")
+    code, output = evenkeel.attempt("run", "plan.json")
+    of_run = stop_accounting(cluster, "cp-1").processes
+    expect(code != 0 and "kubelet/start" in output, f"the run has missed the change of the worker:\n{output}")
+    expect(of_run < of_plan / 2, f"cp-1 was checked again: {of_run} processes, and {of_plan} for the plan")
+    expect_in_service(cluster)
+    return f"the change is found, and the other machine ran {of_run} processes in place of {of_plan}"
 
 
 def upgrade(cluster: Cluster, evenkeel: Evenkeel) -> str:
