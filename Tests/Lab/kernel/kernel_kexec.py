@@ -1,5 +1,6 @@
 """The cases about kexec. They need two machines, because the second proves the boot through the firmware."""
 
+import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -38,11 +39,11 @@ def harmless() -> None:
     with pair("kexec-harmless", defects.HARMLESS) as (first, second):
         before = first.ssh(BOOT_SETTINGS)
         first.plan()
-        assert not codes(expect_proof(first, second, "run", "plan.json")), "a healthy machine has findings"
+        log = expect_proof(first, second, "run", "plan.json")
+        assert not codes(log), "a healthy machine has findings"
         assert first.ssh(BOOT_SETTINGS) == before, "the boot settings have changed"
-        rows = evidence(first)
-        assert [row["node"] for row in rows if "by kexec" in row["after"]] == ["vm-1"], "the evidence lacks the kexec"
-        assert sum(row["kind"] == "firmwareBoot" for row in rows) == 2, "the evidence lacks a firmware boot"
+        assert re.findall(r"(vm-.): reboot: by kexec", log) == ["vm-1"], "the report lacks the kexec"
+        assert sum(row["kind"] == "firmwareBoot" for row in evidence(first)) == 2, "the evidence lacks a firmware boot"
 
 
 def secure_boot() -> None:

@@ -166,11 +166,12 @@ def state_after(script: str, base: str = "installed") -> str:
 
 
 def booted_state(base: str, number: int, has_secure_boot: bool) -> str:
-    """Boots the disk of a state as another machine, and returns the name of that machine's state."""
+    """Boots the old kernel of a state's disk as another machine, and returns the name of that machine's state."""
     name = f"{base}-{number}{'-secure' * has_secure_boot}"
     if not (FOLDER / f"{name}.qcow2").exists():
         identity = f"""sed -i 's/vm-1/vm-{number}/; s/0[.]31/0.3{number}/' /etc/hostname /etc/hosts /etc/systemd/network/*
-            tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id"""
+            tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
+            grub-reboot '1>Debian GNU/Linux, with Linux {OLD}'"""
         machine = Machine(name, number=number, has_secure_boot=has_secure_boot)
         machine.vm("boot", state_after(identity, base))
         machine.vm("save", name)
