@@ -11,7 +11,8 @@ from kernel_checks import BOOT_SETTINGS, SHORT_TRIAL, codes, evidence, expect_fi
 from kernel_machine import NEW, OLD, Machine, booted_state, state_after
 
 SECURE_BOOT = "dpkg --install /opt/secure-boot/*.deb; grub-install --force-extra-removable"
-BY_KEXEC = "grep -q evenkeel.firmware_boot /proc/cmdline"
+# The initramfs has no grep.
+BY_KEXEC = '{ read -r line </proc/cmdline; [ "${line#*evenkeel.firmware_boot}" != "$line" ]; }'
 PANIC = "echo c >/proc/sysrq-trigger"
 HAS_OLD_DEFAULT = 'grep "default=.*$old" /boot/grub/custom.cfg && ! systemctl is-active evenkeel-trial'
 
