@@ -38,9 +38,13 @@ def evidence(machine: Machine) -> list[dict[str, str]]:
 
 def kill_in_trial(machine: Machine, *command: str) -> None:
     """Returns when the machine has booted without Evenkeel."""
-    boot, trials = machine.boot_id(), machine.console().count(f"Linux version {NEW}")
+
+    def trials() -> int:
+        return sum(map(machine.console().count, (f"Loading Linux {NEW}", "- Reboot via kexec...")))
+
+    boot, earlier = machine.boot_id(), trials()
     process = machine.start(*command)
-    wait_until("the trial", lambda: machine.console().count(f"Linux version {NEW}") > trials or process.poll() is not None)
+    wait_until("the trial", lambda: trials() > earlier or process.poll() is not None)
     assert process.poll() is None, "the run has ended before the trial"
     process.kill()
     process.wait()
