@@ -109,9 +109,9 @@ HUNG_NFS = """mkdir /export /nfs; echo '/export 127.0.0.1(rw,no_root_squash,fsid
     iptables -I INPUT -p tcp --dport 2049 -j DROP; setsid -f dd if=/dev/zero of=/nfs/file count=1 >/dev/null 2>&1"""
 
 
-def in_initramfs(command: str) -> str:
+def in_initramfs(command: str, file: str = "scripts/init-top/ORDER") -> str:
     return (
-        f"mkdir -p /tmp/more/scripts/init-top; cd /tmp/more; echo '{command}' >scripts/init-top/ORDER; "
+        f"mkdir -p /tmp/more/$(dirname {file}); cd /tmp/more; echo '{command}' >{file}; "
         "truncate -s %4 /boot/initrd.img-$new; find . | cpio -o -H newc >>/boot/initrd.img-$new"
     )
 

@@ -13,6 +13,8 @@ from kernel_machine import NEW, OLD, Machine, booted_state, state_after
 SECURE_BOOT = "dpkg --install /opt/secure-boot/*.deb; grub-install --force-extra-removable"
 # The initramfs has no grep.
 BY_KEXEC = '{ read -r line </proc/cmdline; [ "${line#*evenkeel.firmware_boot}" != "$line" ]; }'
+# init reads this file, and it replaces none that a boot needs.
+HOOK = "conf/conf.d/defect"
 PANIC = "echo c >/proc/sysrq-trigger"
 HAS_OLD_DEFAULT = 'grep "default=.*$old" /boot/grub/custom.cfg && ! systemctl is-active evenkeel-trial'
 
@@ -82,7 +84,7 @@ def in_service() -> None:
 
 
 def only_by_kexec() -> None:
-    with pair("kexec-only", defects.in_initramfs(f"{BY_KEXEC} || {PANIC}")) as (first, second):
+    with pair("kexec-only", defects.in_initramfs(f"{BY_KEXEC} || {PANIC}", HOOK)) as (first, second):
         first.plan(*SHORT_TRIAL)
         code, log = first.evenkeel("run", "plan.json")
         assert code == 4 and f"went back to {OLD}" in log, log
@@ -92,7 +94,7 @@ def only_by_kexec() -> None:
 
 
 def only_by_firmware() -> None:
-    with pair("kexec-fails", defects.in_initramfs(f"! {BY_KEXEC} || {PANIC}")) as (first, second):
+    with pair("kexec-fails", defects.in_initramfs(f"! {BY_KEXEC} || {PANIC}", HOOK)) as (first, second):
         first.plan(*SHORT_TRIAL)
         expect_finish(first, "run", "plan.json")
         assert (first.boots(), second.boots()) == (2, 1), "the firmware has not started the new kernel on both machines"
