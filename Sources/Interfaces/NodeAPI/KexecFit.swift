@@ -7,7 +7,7 @@ package struct KexecFit: Hashable, Sendable {
         var code: String
         package var text: String
 
-        /// True if the machine only lacks kexec-tools.
+        /// True if kexec-tools is not installed. The machine reports this only if it has no other obstacle.
         package var isProgram: Bool { code == "program" }
     }
 

@@ -17,7 +17,7 @@ struct MergedWave {
     init?(adding part: DraftWave, to earlier: MergedWave?, in start: WaveSearchState) {
         parts = (earlier?.parts ?? []) + [part]
         isOriginal = false
-        // A wave with one batch of evictions has looser rules for pod affinity, so its moves might not hold with more.
+        // Pod affinity is checked less strictly if a wave evicts all pods at once, so such a wave is planned anew.
         let base = earlier.flatMap { $0.isOriginal || $0.state.wave.rounds == 1 ? nil : $0.state }
         state = base ?? start
         state.wave.rounds = max(state.wave.rounds, parts.reduce(0) { $0 + $1.rounds })

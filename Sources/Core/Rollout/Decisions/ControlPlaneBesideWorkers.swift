@@ -1,6 +1,6 @@
 import ClusterModel
 
-/// Keeps evictions apart from a leader election that a control-plane node can cause beside workers.
+/// Pauses evictions while a control-plane node in the same wave can cause a leader election.
 ///
 /// While no kube-controller-manager leads, an evicted pod stays in its EndpointSlices, and gets no replacement.
 enum ControlPlaneBesideWorkers {
