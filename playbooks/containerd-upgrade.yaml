@@ -46,7 +46,7 @@ preflight:
     timeout: 10m
 
 prepare:
-  - name: bring the package
+  - name: stage the package
     check: package_installed "$PACKAGE" "$VERSION"
     upload:
       file: ${FILE}

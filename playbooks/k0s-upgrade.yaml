@@ -3,8 +3,8 @@
 #   evenkeel plan upgrade --to v1.36.2+k0s.0 --playbook k0s-upgrade --input PACKAGES=/srv/k0s --ssh --save plan.json
 #   evenkeel run plan.json
 #
-# Give the full version. You may leave out the part after the +. Controllers that run no kubelet are no Nodes: list them
-# under `machines` in the settings, with the role `controller`.
+# Give the full version. You may leave out the part after the +. Controllers that run no kubelet are not Nodes: list them
+# under `machines` in the config file, with the role `controller`.
 #
 # Make a folder for each version on the way, such as /srv/k0s/v1.36.2+k0s.0, with these files of that release:
 # - the binary `k0s-v1.36.2+k0s.0-amd64`, and `sha256sums.txt`;
@@ -44,26 +44,26 @@ stages:
         run: find_k0s; check_k0s_release
         timeout: 10m
     prepare:
-      - name: bring the files
+      - name: upload files
         check: test -z "$PACKAGES"
         upload: {folder: "${PACKAGES}", to: "${PACKAGE_DIR}"}
         timeout: 30m
-      - name: binary is there and whole
+      - name: verify the binary
         check: find_k0s; has_new_k0s
         run: find_k0s; verify_k0s_release
-      - name: bring images
+      - name: stage images
         check: find_k0s; has_new_k0s
         run: find_k0s; bring_k0s_bundle
         timeout: 30m
 
-  # The backup is a step, not a preparation, so that a new one is made before each minor version. A controller that is
-  # no Node does not know whether it is the first, so each of them makes one.
+  # The backup is a step, not a preparation, so that a new one is made before each minor version. An external
+  # controller does not know whether it is the first, so each of them makes one.
   - roles: [controller, firstControlPlane]
     preflight:
       - name: a backup can be made
         run: find_k0s; check_k0s_backup
     prepare:
-      - name: reach the datastore
+      - name: check datastore access
         run: find_k0s; prepare_k0s_backup
     steps:
       - name: back up k0s

@@ -53,13 +53,13 @@ stages:
         run: find_installation k3s; check_release
         timeout: 10m
     prepare:
-      - name: bring the files
+      - name: upload files
         check: test -z "$PACKAGES"
         upload: {folder: "${PACKAGES}", to: "${PACKAGE_DIR}"}
         timeout: 30m
-      - name: binary is there and whole
+      - name: verify the binary
         run: find_installation k3s; verify_release
-      - name: bring images
+      - name: stage images
         run: find_installation k3s; bring_image_archives
         timeout: 20m
 
@@ -69,7 +69,7 @@ stages:
       - name: a snapshot of the datastore can be taken
         run: find_installation k3s; check_datastore_snapshot
     prepare:
-      - name: reach the datastore
+      - name: check datastore access
         run: find_installation k3s; prepare_datastore_snapshot
     steps:
       - name: take a snapshot of the datastore

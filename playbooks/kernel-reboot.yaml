@@ -30,7 +30,7 @@ preflight:
     run: check_reboot
 
 stages:
-  # The last two roles are the machines that are no Nodes, if the settings list any.
+  # The last two roles are for external hosts, if the config file lists any.
   - roles: [firstControlPlane, controlPlane, worker, etcd, controller]
     steps:
       # Before the reboot, this step saves the boot id in a file with the name of the run. A different boot id means

@@ -47,7 +47,7 @@ stages:
     preflight:
       - {name: etcd can be replaced, run: find_binaries; check_new_etcd}
     prepare:
-      - name: bring the files
+      - name: upload files
         check: test -z "$PACKAGES"
         upload: {folder: "${PACKAGES}", to: "${PACKAGE_DIR}"}
         timeout: 30m
@@ -66,14 +66,14 @@ stages:
           [ "$ROLE" = worker ] || run_check 'the static pods and certificates can be replaced' try_control_plane
         timeout: 30m
     prepare:
-      - {name: bring the images, run: find_binaries; bring_images, timeout: 30m, retries: 2}
+      - {name: stage images, run: find_binaries; bring_images, timeout: 30m, retries: 2}
 
   # The snapshot is a step, not a preparation, so that a new snapshot is taken before each minor version.
   - roles: [firstControlPlane]
     preflight:
       - {name: an etcd snapshot can be taken, run: find_binaries; check_etcd_snapshot}
     prepare:
-      - {name: reach etcd, run: find_binaries; prepare_etcd_snapshot}
+      - {name: check etcd access, run: find_binaries; prepare_etcd_snapshot}
     steps:
       - {name: take an etcd snapshot, run: find_binaries; take_etcd_snapshot, timeout: 20m, retries: 2}
 
@@ -101,7 +101,7 @@ stages:
   # From here on, kubeadm-upgrade.yaml has the same steps, and explains them.
   - roles: [firstControlPlane, controlPlane]
     steps:
-      - name: say how the control plane behaves
+      - name: set the emulated version
         check: find_binaries; is_emulation_right
         run: find_binaries; set_emulation
       - name: upgrade the control plane
@@ -112,7 +112,7 @@ stages:
 
   - roles: [worker]
     steps:
-      - name: upgrade the kubelet's settings
+      - name: upgrade the kubelet config
         run: find_binaries; kubeadm_upgrade kubeadm
 
   - roles: [firstControlPlane, controlPlane, worker]

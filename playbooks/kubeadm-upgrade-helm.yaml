@@ -32,7 +32,7 @@ stages:
       - {name: Helm can upgrade the release, on: operator, run: check_helm_release}
 
 once:
-  - name: upgrade the Helm release if it is due
+  - name: upgrade the Helm release if needed
     when: beforeFirstNode
     minors: each
     on: operator

@@ -64,17 +64,17 @@ stages:
           [ "$ROLE" = worker ] || run_check 'the static pods and certificates can be replaced' try_control_plane
         timeout: 30m
     prepare:
-      - name: bring the bundle
+      - name: upload the bundle
         check: test -z "$BUNDLE"
         upload: {file: "${BUNDLE}", to: "${PACKAGE_DIR}/bundle.tar.gz"}
         run: unpack_bundle
         undo: remove_bundle
         timeout: 20m
-      - name: bring the packages
+      - name: stage packages
         check: test -z "$PACKAGES"
         upload: {folder: "${PACKAGES}", to: "${PACKAGE_DIR}"}
         timeout: 20m
-      - name: bring the images
+      - name: stage images
         run: bring_images
         timeout: 30m
         retries: 2
@@ -84,7 +84,7 @@ stages:
     preflight:
       - {name: an etcd snapshot can be taken, run: check_etcd_snapshot}
     prepare:
-      - {name: reach etcd, run: prepare_etcd_snapshot}
+      - {name: check etcd access, run: prepare_etcd_snapshot}
     steps:
       - {name: take an etcd snapshot, run: take_etcd_snapshot, timeout: 20m, retries: 2}
 
@@ -98,7 +98,7 @@ stages:
   - roles: [firstControlPlane, controlPlane]
     steps:
       # Sets --emulated-version for a trial, and removes it for all other upgrades.
-      - name: say how the control plane behaves
+      - name: set the emulated version
         check: is_emulation_right
         run: set_emulation
       # The first node runs `kubeadm upgrade apply`, and the others `kubeadm upgrade node`. The last one also upgrades
@@ -111,7 +111,7 @@ stages:
 
   - roles: [worker]
     steps:
-      - name: upgrade the kubelet's settings
+      - name: upgrade the kubelet config
         run: kubeadm_upgrade kubeadm
 
   # A kubelet must not be newer than the API servers' emulated version. So kubelets are upgraded only after a trial is

@@ -62,7 +62,7 @@ stages:
       - {name: the secrets are valid, check: has_joined, run: try_secrets}
     steps:
       # The files may have changed since the preparation.
-      - {name: keep what the node joined with, check: has_joined, run: keep_join_settings}
+      - {name: save the join configuration, check: has_joined, run: keep_join_settings}
 
   # etcd needs a quorum without this member. With three members, the other two must be healthy.
   - roles: [firstControlPlane, controlPlane]
@@ -94,6 +94,6 @@ stages:
 
   - roles: [firstControlPlane, controlPlane]
     steps:
-      - name: etcd counts on this node
+      - name: wait for etcd promotion
         run: wait_for_etcd_vote
         timeout: 15m

@@ -72,7 +72,7 @@ prepare:
     retries: 2
 
 stages:
-  # The last two roles are the machines that are no Nodes, if the settings list any.
+  # The last two roles are for external hosts, if the config file lists any.
   - roles: [firstControlPlane, controlPlane, worker, etcd, controller]
     steps:
       - name: install updates

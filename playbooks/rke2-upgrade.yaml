@@ -62,15 +62,15 @@ stages:
           if is_from_rpm; then check_rke2_packages; else check_release; fi
         timeout: 10m
     prepare:
-      - name: bring the files
+      - name: upload files
         check: test -z "$PACKAGES"
         upload: {folder: "${PACKAGES}", to: "${PACKAGE_DIR}"}
         timeout: 30m
-      - name: archive is there and whole
+      - name: verify the archive
         run: |
           find_installation rke2
           if is_from_rpm; then verify_rke2_packages; else verify_release; fi
-      - name: bring images
+      - name: stage images
         run: find_installation rke2; bring_image_archives
         timeout: 20m
 
@@ -80,7 +80,7 @@ stages:
       - name: a snapshot of the datastore can be taken
         run: find_installation rke2; check_datastore_snapshot
     prepare:
-      - name: reach the datastore
+      - name: check datastore access
         run: find_installation rke2; prepare_datastore_snapshot
     steps:
       - name: take a snapshot of the datastore

@@ -59,7 +59,7 @@ preflight:
     run: check_reboot
 
 prepare:
-  - name: send the packages
+  - name: upload packages
     upload:
       folder: ${PACKAGES}
       to: ${PACKAGE_DIR}
@@ -70,7 +70,7 @@ prepare:
     timeout: 30m
 
 stages:
-  # The last two roles are the machines that are no Nodes, if the settings list any.
+  # The last two roles are for external hosts, if the config file lists any.
   - roles: [firstControlPlane, controlPlane, worker, etcd, controller]
     steps:
       - name: install updates

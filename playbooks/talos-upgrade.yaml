@@ -62,7 +62,7 @@ once:
 stages:
   - roles: [firstControlPlane]
     prepare:
-      - name: dry run of the upgrade
+      - name: dry-run the upgrade
         on: operator
         run: rehearse_talos_upgrade
         timeout: 10m

@@ -63,7 +63,7 @@ def practice_cluster(faults: str) -> Iterator[Terminals]:
         terminals = Terminals(Path(folder))
         terminals.start("cluster", f"evenkeel demo --stay {faults}")
         try:
-            terminals.setup = re.findall(r"\. /\S+", terminals.wait("cluster", "Ctrl-C ends", "-J", "-S", "-"))[0]
+            terminals.setup = re.findall(r"\. /\S+", terminals.wait("cluster", "Press Ctrl-C to stop", "-J", "-S", "-"))[0]
             yield terminals
         finally:
             terminals.tmux("send-keys", "-t", "=cluster:", "C-c")

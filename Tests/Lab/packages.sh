@@ -174,7 +174,7 @@ test_install() {
 test_demo() {
     local as_user=(chroot --userspec=10001 /) next
     inside "$1" "${as_user[@]}" evenkeel demo --state-dir /tmp/demo >"$work/$1.log" 2>&1 || fail "$1: $(tail -n 3 "$work/$1.log")"
-    next=$(sed -n 's/^The record is kept: //p' "$work/$1.log")
+    next=$(sed -n "s/^The run.s records were kept. To view the report, run: //p" "$work/$1.log")
     # shellcheck disable=SC2086 # It is a command line.
     expect_output "$1" '12 of 12 nodes done' "${as_user[@]}" $next
     log "$1: the demo has run, and its report can be read"

@@ -18,7 +18,6 @@ create() { create_service --health-retries 3 --health-start-period 10s --name "$
 replicas() { engine m1 service ls --filter "name=$1" --format '{{.Replicas}}' | cut -d' ' -f1; }
 runs() { [ "$(replicas "$1")" = "$2" ]; }
 update_is() { [ "$(engine m1 service inspect "$1" --format '{{.UpdateStatus.State}}')" = "$2" ]; }
-on_host() { engine "$1" "${@:2}"; }
 host() { ssh -F "$lab/ssh_config" -o LogLevel=ERROR "$@"; }
 
 plan() { "$program" plan maintenance --playbook reboot.yaml --output json "$@" >plan.json; }
@@ -119,7 +118,7 @@ manager_dead() {
     host m3 pkill -KILL dockerd
     log "$fault: the engine of m3 is dead"
     wait_until 300 "the run to wait" grep -q -e 'cannot start yet.*m3 is not Ready' \
-        -e "next step on hold: 1 of 3 members of the managers' quorum .* already out of service: m3" run.log
+        -e "waiting to start the next step, because only 1 of 3 Swarm Raft members would remain in service .* already out of service: m3" run.log
     [ "$(engine m1 node ls --format '{{.Status}} {{.ManagerStatus}}' | grep -cE '^Ready (Leader|Reachable)')" = 2 ] ||
         fail "$fault: a second manager has left"
     host m3 systemctl reboot || true

@@ -55,7 +55,7 @@ check_boot_settings() {
     [ $# = 0 ] || [ -n "$(find -L "${line#* }" -prune -newer "$1" 2>/dev/null)" ] || continue
     if [ "$name" = net.ipv4.ip_forward ] && sets_up_kernel_itself; then continue; fi
     [ "${line% *}" -ge $((present - present / 10)) ] ||
-      report_problem "sysctl/$name" "the next boot lowers $name to ${line% *}" "fix ${line#* }"
+      report_problem "sysctl/$name" "the next boot sets $name to ${line% *}" "fix ${line#* }"
   done
 }
 

@@ -114,12 +114,6 @@ check_way_back() {
   fi
 }
 
-# Copies of the playbook that lack control-plane-trial.sh call this.
-check_control_plane() {
-  check_control_plane_files
-  if [ "$UPGRADE_STEP" != back ] && [ -s "$work/cluster.yaml" ]; then check_new_settings; fi
-}
-
 check_control_plane_files() {
   view_packages
   check_writable /etc/kubernetes/manifests /etc/kubernetes/manifests/kube-*.yaml /etc/kubernetes/manifests/etcd.yaml

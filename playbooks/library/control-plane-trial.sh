@@ -3,7 +3,7 @@
 # Starts the new programs of the control plane with the flags, files and mounts that kubeadm will give them. They have
 # no network, so they reach neither etcd nor the cluster.
 
-# Does what check_control_plane does, and asks the new programs about the flags of which that can only warn.
+# Checks the files and new settings of the control plane, and asks the new programs whether they accept their flags.
 try_control_plane() {
   tried_components=
   check_control_plane_files

@@ -24,7 +24,7 @@ k0s_minor() { echo "$1" | cut -d . -f 2; }
 is_k0s_target() { case $1 in "v${TARGET_VERSION#v}" | "v${TARGET_VERSION#v}"[+.]*) ;; *) return 1 ;; esac; }
 
 # reaches_k0s_target VERSION: true for the target, and for later versions. The Kubernetes API does not show the version
-# of a controller that is no Node, so the plan may send it to a version that it has passed.
+# of an external controller, so the plan may send it to a version that it has passed.
 reaches_k0s_target() {
   is_k0s_target "$1" || [ "$(printf '%s\n' "v${TARGET_VERSION#v}" "$1" | sort -V | tail -n 1)" = "$1" ]
 }

@@ -12,7 +12,7 @@ extension ECSCluster: ClusterBackend {
     package var notReadyDelay: Duration { .seconds(10) }
 
     package var cordonUnsupportedReason: String? {
-        "ECS keeps placing tasks on a host until it is drained: use `evenkeel drain`, which empties the host and keeps new tasks off it"
+        "ECS cannot cordon a host without draining it: use `evenkeel drain` instead"
     }
 
     package func identity() async throws -> String? { try await describe().clusterArn }
@@ -60,10 +60,10 @@ extension ECSCluster: ClusterBackend {
         let hosts = try await instances()
         guard let host = hosts.first(where: { $0.containerInstanceArn == task.containerInstanceArn }),
             host.isDraining || host.owner != nil
-        else { return .denied(message: "the host of \(pod.name) is not in maintenance") }
+        else { return .denied(message: "the instance that runs \(pod.name) has not been cordoned or set to DRAINING") }
         try await drain(hosts.filter { $0.name == host.name || isCordonedByCurrentRun($0) })
         if task.service == nil {
-            return .denied(message: "\(pod.name) belongs to no service, so ECS leaves it in place until it exits")
+            return .denied(message: "\(pod.name) is a standalone task, so ECS leaves it running until it exits")
         }
         return .admitted
     }

@@ -25,7 +25,7 @@ package final class ECSCluster: Sendable {
         if try await cluster.arns("ListContainerInstances").isEmpty {
             _ = try await cluster.describe()
             throw ClusterAPIError.refused(
-                "the ECS cluster \(name) has no hosts to maintain; AWS maintains Fargate hosts itself"
+                "the ECS cluster \(name) has no container instances to maintain (Fargate hosts are maintained by AWS)"
             )
         }
         return cluster

@@ -38,7 +38,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
                 line: line,
                 column: 1,
                 path: "",
-                message: "is not valid UTF-8",
+                message: "not valid UTF-8",
                 fix: "save it as UTF-8"
             )
             return PlaybookLintResult(file: file, problems: [problem])
@@ -136,7 +136,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
                 }
                 let file = try await LocalFileToUpload.open(path)
                 if let expected = upload.sha256, expected != file.sha256 {
-                    message = "\(path) has SHA-256 digest \(file.sha256), expected \(expected)"
+                    message = "checksum mismatch for \(path) (SHA-256 is \(file.sha256), expected \(expected))"
                 }
             } catch let error where error is SSHError || error is UserError { message = "\(error)" }
             guard let message else { continue }
@@ -157,7 +157,7 @@ package struct PlaybookLintResult: Encodable, Sendable {
             return "\(problem.file ?? file)\(position): \(label)\(path)\(problem.message)\(fix)"
         }
         let lines = problems.map { line($0, label: "") } + warnings.map { line($0, label: "warning: ") }
-        let verdict = warnings.isEmpty ? "good" : "usable, but see the warnings"
+        let verdict = warnings.isEmpty ? "good" : "valid, with warnings"
         return (lines + (problems.isEmpty ? ["\(file): \(verdict)"] : [])).joined(separator: "\n")
     }
 }

@@ -49,7 +49,7 @@ enum RemoteScriptResult: Equatable {
         case .refused(.overtaken): return "\(SupersededByNewerRunError())"
         case .refused(.busy):
             return
-                "another Evenkeel script is still running on the node: wait for that script or stop it, then resume"
+                "another Evenkeel script is still running on the node and must finish or be stopped first"
         case .connectionLost: return "connection lost; the script may have run, or may still be running"
         }
     }

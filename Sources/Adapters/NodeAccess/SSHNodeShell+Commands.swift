@@ -48,12 +48,15 @@ extension SSHNodeShell {
         // sudo has one exit code for all refusals, so only its text tells this one.
         if tail.text.contains("must have a tty") {
             return
-                "\(node.ssh.user) cannot become root\(detail): add `Defaults:\(node.ssh.user) !requiretty` to sudoers"
+                """
+                user \(node.ssh.user) cannot become root\(detail); add `Defaults:\(node.ssh.user) !requiretty` to \
+                sudoers
+                """
         }
         let fix =
             options.sudoPassword == nil
             ? "grant \(node.ssh.user) passwordless sudo, or provide a password"
-            : "check the password, and the sudo rules for \(node.ssh.user)"
-        return "\(node.ssh.user) cannot become root: \(failure)\(detail): \(fix)"
+            : "check the sudo password and the sudoers rules for \(node.ssh.user)"
+        return "user \(node.ssh.user) cannot become root: \(failure)\(detail); \(fix)"
     }
 }

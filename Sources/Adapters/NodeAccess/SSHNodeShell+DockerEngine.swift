@@ -40,7 +40,7 @@ package struct DockerAccessError: Error, Hashable, Sendable, CustomStringConvert
     package var clientMessage: String
 
     package var description: String {
-        "\(node): \(user) cannot use the Docker engine" + (clientMessage.isEmpty ? "" : " (\(clientMessage))")
-            + ": check that Docker is running, and that \(user) is in the docker group or has passwordless sudo"
+        "\(node): user \(user) cannot access the Docker engine" + (clientMessage.isEmpty ? "" : " (\(clientMessage))")
+            + "; check that Docker is running and that \(user) is in the docker group or has passwordless sudo"
     }
 }

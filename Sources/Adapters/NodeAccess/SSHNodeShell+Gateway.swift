@@ -127,18 +127,24 @@ extension NodeFileReadError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .missing(let node, let paths):
-            "\(node): found no \(paths.joined(separator: ", no ")); check that this node is a control-plane node"
+            "\(node) has no \(paths.joined(separator: " or ")); check that it is a control-plane node"
         case .unreadable(let node, let path, _, true):
-            "\(node): \(path) exists, but is unreadable even as root: check that it is a file"
+            "\(node): \(path) exists but cannot be read, even as root; check that it is a regular file"
         case .unreadable(let node, let path, let user, false):
-            "\(node): \(path) is not readable by \(user), and ssh.become is none: enable sudo, or log in as root"
+            """
+            \(node): \(path) is not readable by user \(user), and sudo is disabled (ssh.become is `none`); enable \
+            sudo, or log in as root
+            """
         case .sudoRefused(let node, let user, let message):
-            "\(node): cannot read root-only files, because \(user) cannot become root"
+            "\(node): cannot read root-only files because user \(user) cannot become root"
                 + (message.isEmpty ? "" : " (\(message))")
-                + ": grant \(user) passwordless sudo, or set ssh.sudoPasswordFile to a file with the sudo password"
+                    + """
+                    ; grant \(user) passwordless sudo, or set ssh.sudoPasswordFile to a file that contains the sudo \
+                    password
+                    """
         case .failed(let node, let message):
-            "\(node): cannot read any files" + (message.isEmpty ? "" : " (\(message))")
-                + ": check that the user has a working shell"
+            "\(node): cannot read files over SSH" + (message.isEmpty ? "" : " (\(message))")
+                + "; check that the SSH user has a working shell"
         }
     }
 }

@@ -37,13 +37,13 @@ extension SSHNodeShell {
         try await stepGuard.waitForPermission()
         let usesKexec = try await stepGuard.bootCheck?.usesKexec() == true
         let next = try await run(usesKexec ? .prepareKexec : .prepare, work, stepGuard)
-        if let failure = next.failure { return "not rebooted: \(failure)" }
+        if let failure = next.failure { return "the reboot was not attempted: \(failure)" }
         // The checks have taken time.
         if stepGuard.bootCheck != nil { try await stepGuard.waitForPermission() }
         // The wait for the permission does not count toward the reboot's timeout.
         let deadline = time.now + work.rebootTimeout
         guard let current = try await bootID(of: work.node) else {
-            return "reboot: no boot ID in \(options.bootIDFile)"
+            return "cannot reboot because no boot ID was found in \(options.bootIDFile)"
         }
         try await stepGuard.willReboot(current)
         work.bootID = current
@@ -57,10 +57,13 @@ extension SSHNodeShell {
         guard let failure = answer.failure else {
             let boot = try await run(.confirm, work, stepGuard)
             if boot.needsFirmware { return try await rebootNow(&work, tail, stepGuard) }
-            return answer.wasReset ? boot.failure.map { "did not respond and was reset: \($0)" } : boot.failure
+            return answer.wasReset
+                ? boot.failure.map {
+                    "the machine was reset because it was unresponsive, and the boot check then failed: \($0)"
+                } : boot.failure
         }
         return next.isTrial && !answer.wasReset
-            ? "\(failure); resetting the machine from its console will boot the old kernel" : failure
+            ? "\(failure); reset the machine from its console to boot the old kernel" : failure
     }
 
     /// A trial that fails needs two boots, and the countdown between them.
@@ -93,7 +96,8 @@ extension SSHNodeShell {
             guard isForbidden, time.now < deadline, await stepGuard.mayRetry() else {
                 tail.append(Array(output.text.utf8))
                 return isForbidden
-                    ? "reboot: inhibited by another process on the machine" : "reboot: exit status \(status)"
+                    ? "reboot blocked by an inhibitor lock on the machine"
+                    : "the reboot command failed with exit status \(status)"
             }
             work.reportActivity(.script(limit: deadline.since(time.now)) { "reboot inhibited by \(output.text)" })
             DebugLog.retry(

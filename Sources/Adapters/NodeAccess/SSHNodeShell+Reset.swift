@@ -26,11 +26,14 @@ extension SSHNodeShell {
             return try await waitForBootID(from: work.node, stepGuard, until: time.now + limit, where: isAcceptable)
         }
         if let bootID = try await wait() { return RebootResult(bootID: bootID) }
-        let late: LocalizableMessage = "did not come back within \(DurationSyntax.format(limit))"
+        let late: LocalizableMessage = "the machine did not come back within \(DurationSyntax.format(limit))"
         guard let command = options.resetCommand else { return RebootResult(failure: late) }
         let obstacle =
-            try await isAlive(work.node) ? "its SSH port responds" : await stepGuard.requestReset(rebootedFrom)
-        if let obstacle { return RebootResult(failure: "\(late); not reset: \(obstacle)") }
+            try await isAlive(work.node)
+            ? "the machine still accepts connections on its SSH port" : await stepGuard.requestReset(rebootedFrom)
+        if let obstacle {
+            return RebootResult(failure: "\(late); Evenkeel did not run `resetCommand`, because \(obstacle)")
+        }
         let variables = SiteCommand.variables(node: work.node.node, address: work.node.ssh.host)
         if let failure = try await run(command, variables: variables) {
             return RebootResult(failure: "\(late); resetCommand: \(failure)")

@@ -96,7 +96,7 @@ extension SSHNodeShell {
             {
                 guard case .transferFailed = error else { throw error }
                 guard !paths.isEmpty, try await makeSpareFolder(for: file, work) else {
-                    throw UploadError("\(error) (set ssh.stagingFolder to use another directory)")
+                    throw UploadError("\(error); to use another directory, set ssh.stagingFolder")
                 }
                 DebugLog.dropped(error)
             }

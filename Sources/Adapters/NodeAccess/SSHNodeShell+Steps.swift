@@ -209,14 +209,14 @@ extension SSHNodeShell {
                 if end == .refused(.ended) { return nil }
             }
             guard work.step.check != nil else { return failure }
-            return try await isDone(work) ? nil : "\(failure); the step's check reports that it is not done"
+            return try await isDone(work) ? nil : "\(failure), and its check found the work incomplete"
         } catch let overtaken as SupersededByNewerRunError {
             throw overtaken
         } catch {
             return
                 work.step.check == nil
                 ? "\(failure); could not query the node: \(error)"
-                : "\(failure); could not run the step's check: \(error)"
+                : "\(failure), and the step's `check` script could not be run: \(error)"
         }
     }
 
@@ -271,7 +271,7 @@ extension SSHNodeShell {
             if await stepGuard?.mayRetry() == false { return end }
             work.reportActivity(.busyMachine)
             let fields = ["node": work.node.node, "step": work.step.name]
-            DebugLog.retry("step", delay: Self.busyPause, reason: "another step runs on the node", fields)
+            DebugLog.retry("step", delay: Self.busyPause, reason: "another step is still running on the node", fields)
             try await time.sleep(until: min(time.now + Self.busyPause, deadline))
         }
     }

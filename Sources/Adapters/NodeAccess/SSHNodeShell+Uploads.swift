@@ -33,7 +33,9 @@ extension SSHNodeShell {
         let path = path(upload.file.expanded(with: work.variables))
         let target = upload.target.expanded(with: work.variables)
         guard target.hasPrefix("/"), upload.isFolder || !target.hasSuffix("/") else {
-            throw UploadError("`\(target)` is not an absolute \(upload.isFolder ? "directory" : "file") path")
+            throw UploadError(
+                "upload destination `\(target)` is not an absolute \(upload.isFolder ? "directory" : "file") path"
+            )
         }
         if upload.isFolder { return try await transfers(ofFolder: path, to: target, mode: upload.mode) }
         let file = try await allowedFile(path)

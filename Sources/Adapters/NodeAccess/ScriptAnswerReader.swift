@@ -24,7 +24,7 @@ package struct ScriptAnswer: Equatable, Sendable {
 
     /// Describes an answer without an exit code.
     package static let unknownResultText: LocalizableMessage =
-        "the result is unknown: the script reported no exit code"
+        "the script reported no exit code, so its result is unknown"
 }
 
 /// Finds the answer to one script among the banners and warnings of a login. See ``ScriptMark``.

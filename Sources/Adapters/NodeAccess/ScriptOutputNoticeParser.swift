@@ -66,7 +66,8 @@ final class ScriptOutputNoticeParser: Sendable {
     private func notice(in line: [UInt8], seen: inout Set<String>) -> String? {
         guard line.starts(with: Self.prefix), seen.count <= Self.maxCount else { return nil }
         guard let text = text(of: line, from: Self.prefix.count), seen.insert(text).inserted else { return nil }
-        return seen.count > Self.maxCount ? "more than \(Self.maxCount) notices: the rest are dropped" : text
+        return seen.count > Self.maxCount
+            ? "the script printed more than \(Self.maxCount) notices; the rest were dropped" : text
     }
 
     /// Returns up to `maxLength` bytes of the line, without secrets and control characters. Nil if the result is blank.

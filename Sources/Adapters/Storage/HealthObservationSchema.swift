@@ -21,13 +21,7 @@ enum HealthObservationSchema {
     static func isReadable(_ db: Database) throws -> Bool { try migrator.appliedIdentifiers(db).contains(first) }
 
     static func check(_ db: Database, file: String) throws {
-        let id = try Int32.fetchOne(db, sql: "PRAGMA application_id") ?? 0
-        let others = "SELECT count(*) FROM sqlite_master WHERE tbl_name <> 'grdb_migrations'"
-        let tables = try Int.fetchOne(db, sql: others) ?? 0
-        guard id == applicationID || (id == 0 && tables == 0) else {
-            throw HistoryDatabaseError.foreignFile(file: file)
-        }
-        if try migrator.hasBeenSuperseded(db) { throw HistoryDatabaseError.newerSchema(file: file) }
+        try migrator.check(db, applicationID: applicationID, file: file)
     }
 
     /// Creates the tables. Objects are stored by number, not by name, to save space. Rows are ordered by object and

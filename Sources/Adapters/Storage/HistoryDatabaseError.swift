@@ -27,9 +27,9 @@ extension HistoryDatabaseError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .noRuns(let file):
-            "no runs are recorded in \(file): start one, or use a different --state-dir"
+            "no runs are recorded in \(file); start a run, or use a different --state-dir"
         case .newerSchema(let file):
-            "\(file) was written by a newer evenkeel: use that release, or a different --state-dir"
+            "\(file) was written by a newer version of Evenkeel; upgrade Evenkeel, or use a different --state-dir"
         case .foreignFile(let file):
             "\(file) belongs to another application: use a different --state-dir"
         case .damaged(let file):
@@ -39,14 +39,18 @@ extension HistoryDatabaseError: CustomStringConvertible {
         case .failed(let file, let reason):
             "cannot use \(file): \(reason); check the free disk space and the file's permissions"
         case .unreadable(let file, let run, let sequence):
-            "\(file) has an unreadable entry (run \(run), entry \(sequence)): use the release that wrote it"
+            """
+            \(file) has an unreadable entry (run \(run), entry \(sequence)); use the Evenkeel version that wrote the \
+            file
+            """
         case .checksumMismatch(let file, let run, let sequence):
-            "\(file) is corrupt, because entry \(sequence) of run \(run) was modified or the previous entry is "
-                + "missing: restore the file from a backup, or check the cluster's nodes, then move the file aside and plan again"
+            "\(file) is corrupt: entry \(sequence) of run \(run) was modified, or the previous entry is missing. "
+                + "Restore the file from a backup. If you have no backup, check the state of the nodes, move the file "
+                + "aside and plan again"
         case .runExists(let file, let run):
-            "\(file) already contains a run \(run): resume it, or use a different --state-dir"
+            "\(file) already contains run \(run); resume that run, or use a different --state-dir"
         case .noSuchRun(let file, let run):
-            "no run \(run) is recorded in \(file): list the runs, or use a different --state-dir"
+            "run \(run) not found in \(file): list the runs with `evenkeel history`, or use a different --state-dir"
         }
     }
 }

@@ -19,16 +19,16 @@ extension HistoryImportExport {
         package var description: String {
             switch self {
             case .noHistory:
-                "the first line is not a history export header: pass a file written by `history export`"
+                "the first line is not a history export header; pass a file written by `evenkeel history export`"
             case .newer(let version):
-                "the history was exported by a newer evenkeel (version \(version)): use that release"
+                "the history was exported by a newer Evenkeel (version \(version)); upgrade Evenkeel to import it"
             case .badLine(let number):
-                "cannot read line \(number): export or copy the history again, or use the release that wrote it; "
-                    + "nothing was imported"
+                "cannot read line \(number), so nothing was imported; export or copy the history again, or import it "
+                    + "with the Evenkeel version that exported it"
             case .cannotMerge(let run):
-                "\(run) is recorded here with different entries: re-export it on the source host with this release; nothing was imported"
+                "nothing was imported, because run \(run) differs from the local run with the same ID; if the export came from another Evenkeel version, export it again with this version"
             case .truncated(let number):
-                "the history is truncated after line \(number): export or copy it again; nothing was imported"
+                "the history is truncated after line \(number), so nothing was imported; export or copy it again"
             }
         }
     }

@@ -25,7 +25,7 @@ enum OwnerOnlyDatabaseFile {
                 )
             } catch {
                 DebugLog.dropped(error)
-                throw .cannotOpen(file: path, reason: "cannot create its directory \(folder)")
+                throw .cannotOpen(file: path, reason: "cannot create the directory \(folder)")
             }
         }
         try restrictToOwner(folder, for: path)
@@ -55,7 +55,7 @@ enum OwnerOnlyDatabaseFile {
         let isOwn = entries.allSatisfy { entry in ownPrefixes.contains { entry.hasPrefix($0) } }
         if isOwn, chmod(folder, 0o700) == 0 { return }
         guard status.st_mode & 0o002 != 0, status.st_mode & S_ISVTX == 0 else { return }
-        throw .cannotOpen(file: path, reason: "any user can replace files in \(folder): run chmod o-w \(folder)")
+        throw .cannotOpen(file: path, reason: "\(folder) is world-writable (fix with `chmod o-w \(folder)`)")
     }
 
     static func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: path) }

@@ -90,8 +90,6 @@ struct RunHistoryAcrossComputers {
     /// Only the health samples are read from these journal ranges. They are needed when another computer ended the run,
     /// because its copied events have no samples.
     private(set) var sampleOnlyParts: [JournalEntryRange] = []
-    /// The ID of the `RunPeriodOnOneComputer` of the last computer that executed the run.
-    private(set) var lastOwnershipID: String?
 
     /// The time of the last entry in one computer's journal. `wroteNewEntries` is false if the computer has only copied
     /// entries during a takeover.
@@ -113,7 +111,6 @@ struct RunHistoryAcrossComputers {
             )
         }
         let last = Self.last(of: ownerships, extents)
-        lastOwnershipID = last?.id
         parts = last.map { Self.parts(to: $0, among: ownerships) } ?? []
         if let last, last.previousID == nil, last.lastCopiedSequence > 0, extents[last.id]?.wroteNewEntries == false {
             sampleOnlyParts = ownerships.filter { $0.id != last.id }.map {

@@ -60,19 +60,6 @@ extension SQLiteJournal: RunJournal {
         }
     }
 
-    package func runs() async throws -> [RunMetadata] {
-        try await read { db in
-            // Exclude the extra rows that `runs` gets when a run moves to another computer, so that each run is listed
-            // once.
-            let sql = """
-                SELECT runs.* FROM runs LEFT JOIN (\(Self.ownRunsSQL)) AS own ON own.key = runs.id
-                WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
-                ORDER BY own.number IS NULL, own.number DESC, started_at DESC, id DESC
-                """
-            return try Row.fetchAll(db, sql: sql).map(Self.run)
-        }
-    }
-
     package func lastRun() async throws -> RunMetadata? {
         try await read { db in
             let sql = """
@@ -166,6 +153,21 @@ package struct IntendedActionJournalEntry: Hashable, Sendable {
 // MARK: - Queries that `RunJournal` does not have
 
 extension SQLiteJournal {
+    /// Returns all runs, the newest first. Runs that were started on this computer come before runs from other
+    /// computers.
+    package func runs() async throws -> [RunMetadata] {
+        try await read { db in
+            // Exclude the extra rows that `runs` gets when a run moves to another computer, so that each run is listed
+            // once.
+            let sql = """
+                SELECT runs.* FROM runs LEFT JOIN (\(Self.ownRunsSQL)) AS own ON own.key = runs.id
+                WHERE runs.id NOT IN (SELECT key FROM terms WHERE key <> run)
+                ORDER BY own.number IS NULL, own.number DESC, started_at DESC, id DESC
+                """
+            return try Row.fetchAll(db, sql: sql).map(Self.run)
+        }
+    }
+
     /// Returns the entries that the run wrote just before each action, the earliest first. Used for audits.
     package func intents(of run: String) async throws -> [IntendedActionJournalEntry] {
         try await read { [file] db in
@@ -180,6 +182,7 @@ extension SQLiteJournal {
         }
     }
 
+    /// The run's eviction and deletion requests, oldest first. Each is recorded before it is sent.
     package func evictionRequests(of run: String) async throws -> [EvictionRequest] {
         try await intents(of: run).compactMap { intent in
             switch intent.effect {

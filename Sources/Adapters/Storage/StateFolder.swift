@@ -90,7 +90,7 @@ package enum StateFolder {
         )
         guard isMade, rename(next, path) == 0 else {
             unlink(next)
-            throw HistoryDatabaseError.cannotOpen(file: path, reason: "it cannot be written")
+            throw HistoryDatabaseError.cannotOpen(file: path, reason: "the file is not writable")
         }
     }
 
@@ -100,7 +100,10 @@ package enum StateFolder {
     package static func requireIdentity(_ identity: String?, of folder: String) throws {
         guard let identity, let present = self.identity(of: folder), present != identity else { return }
         throw UserError(
-            "\(folder): contains another cluster's runs (\(present), not \(identity)): use a different --state-dir"
+            """
+            \(folder) contains runs from another cluster (recorded cluster ID \(present), current cluster ID \
+            \(identity)); use a different --state-dir
+            """
         )
     }
 
@@ -129,19 +132,22 @@ package enum StateFolder {
             let path = try journalPath(state: nil, cluster: ClusterIdentity(cluster))
             return try recorded(
                 in: folder(of: path),
-                "check --cluster-name (\(known.isEmpty ? "there are none" : known))"
+                "check --cluster-name (\(known.isEmpty ? "no clusters are recorded" : known))"
             )
         }
         guard let only = journals.first else {
             throw UserError(
-                "no run is recorded in \(root): start one, or use a different --state-dir\(otherHomeHint)"
+                "no runs are recorded in \(root); start a run, or use a different --state-dir\(otherHomeHint)"
             )
         }
         if journals.count > 1 {
             let named = configuredCluster().map { cluster in journals.filter { isJournal($0, of: cluster) } } ?? []
             if named.count == 1 { return named[0] }
             throw UserError(
-                "several clusters are recorded in \(root): choose one with --config or --cluster-name (\(known))"
+                """
+                \(root) contains runs from several clusters: choose one with --config or --cluster-name (available: \
+                \(known))
+                """
             )
         }
         return only
@@ -177,7 +183,7 @@ package enum StateFolder {
     package static func require(_ file: String) throws {
         guard FileManager.default.fileExists(atPath: file) else {
             throw UserError(
-                "no run is recorded in \(file): start one with `evenkeel run PLAN`, or pass the --state-dir and "
+                "no runs are recorded in \(file); start one with `evenkeel run PLAN`, or pass the --state-dir and "
                     + "--config of an existing run\(otherHomeHint)"
             )
         }
@@ -195,7 +201,7 @@ package enum StateFolder {
                 })
             })
         else { return "" }
-        return " (records exist in \(other)/\(name))"
+        return " (records were found in \(other)/\(name))"
     }
 
     /// Returns the lock folders for scripts on this computer. All journals share the usual folder. So a run finds its

@@ -51,13 +51,6 @@ package struct HealthTimeline: Hashable, Sendable {
         return gaps.filter { !$0.isEmpty }
     }
 
-    /// Returns the share of the observed time that was not downtime. Nil if nothing was observed.
-    package func availability(in window: TimeRange) -> Double? {
-        let observed = observedPeriods(in: window).duration
-        guard observed > .zero else { return nil }
-        return (observed - downPeriods(in: window).duration) / observed
-    }
-
     /// True if the workload had desired replicas in at least one observation in `window`. Also true if there are no
     /// observations.
     package func isWanted(in window: TimeRange) -> Bool {

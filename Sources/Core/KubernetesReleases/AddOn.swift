@@ -60,7 +60,7 @@ package struct AddOn: Hashable, Sendable, Decodable {
     /// The message for users of an add-on that gets no more releases; nil while it is maintained.
     var retirement: String? {
         guard let retired, let last = newestMinor else { return nil }
-        return "\(name) is retired, and its last release supports Kubernetes 1.\(last): \(retired)"
+        return "\(name) is retired, and even its final release supports Kubernetes only up to 1.\(last); \(retired)"
     }
 
     /// The releases that are newer than `installed` and support this Kubernetes minor version, the oldest first.

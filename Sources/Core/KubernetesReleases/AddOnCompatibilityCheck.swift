@@ -28,7 +28,9 @@ package struct AddOnCompatibilityCheck: Sendable {
             if let distribution = Self.distribution(upgrading: running, limit, in: cluster) {
                 recognised.append("\(running) (\(distribution.name) upgrades it)")
             } else {
-                recognised.append(limit == .unlimited ? "\(running) (upstream states no limit)" : "\(running)")
+                recognised.append(
+                    limit == .unlimited ? "\(running) (no documented maximum Kubernetes version)" : "\(running)"
+                )
                 checked.append((running, row))
             }
         }
@@ -56,8 +58,11 @@ package struct AddOnCompatibilityCheck: Sendable {
     /// Lists the recognized add-ons, so that the user can see which ones were checked.
     package var summary: String {
         recognised.isEmpty
-            ? "no add-on was recognized by its image, so none was checked"
-            : "add-ons recognized by their images: \(recognised.joined(separator: ", ")); other images were not checked"
+            ? "no known add-on images were found, so add-on compatibility was not checked"
+            : """
+            add-ons recognized from their images: \(recognised.joined(separator: ", ")); other images were not \
+            checked
+            """
     }
 
     package func tooOld(for minor: Int) -> [OutdatedAddOn] {
@@ -89,9 +94,14 @@ package struct AddOnCompatibilityCheck: Sendable {
     private static func limit(of running: RunningAddOn, _ row: AddOn) -> (minor: Int, text: String)? {
         let verb = row.tested == true ? "is tested upstream with" : "supports"
         switch row.limit(of: running.release) {
-        case .stated(let newest): return (newest, "\(running) \(verb) Kubernetes up to 1.\(newest)")
+        case .stated(let newest): return (newest, "\(running) \(verb) Kubernetes only up to 1.\(newest)")
         case .atMost(let newest, let later):
-            return (newest, "\(running) is older than \(later), which \(verb) Kubernetes only up to 1.\(newest)")
+            return (
+                newest,
+                """
+                \(running) is older than release \(later), and even that release \(verb) Kubernetes only up to 1.\(newest)
+                """
+            )
         case .unlimited, .unknown: return nil
         }
     }
@@ -114,7 +124,7 @@ package struct AddOnCompatibilityCheck: Sendable {
                     "the add-on \(running)",
                     because: running.release == nil
                         ? "its image tag does not identify a release"
-                        : "this version of Evenkeel does not know that release",
+                        : "this version of Evenkeel has no compatibility data for that release",
                     fix: "check which Kubernetes versions the add-on supports: \(row.source)"
                 )
             }

@@ -51,13 +51,14 @@ struct AddOnUpgradeSchedule {
         }
     }
 
-    /// Says when the add-on must be upgraded, such as `it is due before 1.33, and again before 1.36`.
+    /// Says when the add-on must be upgraded.
     var dueText: String {
         let times = upgrades.map { upgrade in
             "\(upgrade.isAfterControlPlane ? "with" : "before") \(upgrade.minor)"
-                + (upgrade.version?.minor == minors.lowerBound ? ", this plan's first minor version" : "")
+                + (upgrade.version?.minor == minors.lowerBound
+                    ? " (the first Kubernetes minor version in this plan)" : "")
         }
-        return "it is due " + times.joined(separator: ", and again ")
+        return "the add-on must be upgraded " + times.joined(separator: ", and again ")
     }
 
     var fix: String {
@@ -66,7 +67,9 @@ struct AddOnUpgradeSchedule {
             let list = due.map { "\"\($0.minor)\"" }.joined(separator: ", ")
             return due.isEmpty ? nil : "`when: \(point)` and `minors: [\(list)]`"
         }
-        let once = "the playbook can do this under `once`, with " + steps.joined(separator: ", and with ")
+        let once =
+            "to automate this, add a step under `once` in the playbook with "
+            + steps.joined(separator: ", and another with ")
         return (instructions + (steps.isEmpty ? [] : [once]) + [addOn.retirement].compactMap(\.self))
             .joined(separator: "; ")
     }
@@ -75,14 +78,24 @@ struct AddOnUpgradeSchedule {
     ///
     /// - Parameter others: releases that also work, but must be upgraded again sooner.
     private func instruction(for upgrade: AddOnUpgrade, supporting span: ClosedRange<Int>, others: [String]) -> String {
-        if upgrade.releases.isEmpty { return "Evenkeel knows of no release for \(upgrade.minor): see \(addOn.source)" }
+        if upgrade.releases.isEmpty {
+            return """
+                postpone the upgrade to Kubernetes \(upgrade.minor) until a compatible release of the add-on is \
+                listed at \(addOn.source) (none is known yet)
+                """
+        }
         let (releases, previous) = (upgrade.releases.joined(separator: " or "), "1.\(span.lowerBound - 1)")
         if upgrade.isAfterControlPlane {
-            return "upgrade it to \(releases) once the control plane is at \(upgrade.minor) (no known release also "
-                + "supports \(previous))"
+            return "upgrade the add-on to release \(releases) once the control plane is at Kubernetes \(upgrade.minor) "
+                + "(no known release supports both that Kubernetes version and \(previous))"
         }
-        let shorter = others.isEmpty ? "" : "; \(others.joined(separator: " or ")) would need another upgrade sooner"
-        return "before \(upgrade.minor), upgrade it to \(releases) (for \(previous) to 1.\(span.upperBound)\(shorter))"
+        let shorter =
+            others.isEmpty
+            ? "" : "; release \(others.joined(separator: " or ")) also works, but would need another upgrade sooner"
+        return """
+            before upgrading to Kubernetes \(upgrade.minor), upgrade the add-on to release \(releases) (supports \
+            Kubernetes \(previous) to 1.\(span.upperBound)\(shorter))
+            """
     }
 
     /// The names of the releases. A patch release is omitted if its whole minor release is listed too.

@@ -12,7 +12,7 @@ package struct EmulatedVersionFlags: Sendable {
     /// rollback.
     package static let removalFix =
         "remove --emulated-version from kube-apiserver, kube-controller-manager and kube-scheduler, one node at a "
-        + "time; with kubeadm it is set in /etc/kubernetes/manifests and in the ConfigMap kube-system/kubeadm-config"
+        + "time. With kubeadm, edit /etc/kubernetes/manifests and the ConfigMap kube-system/kubeadm-config"
 
     /// Collects the `--emulated-version` flags of the cluster's control plane. Returns nil if the cluster shows no such
     /// flag.

@@ -70,7 +70,10 @@ package struct EtcdUpgradeCheck: Sendable {
         return UpgradeCheckSkippedWarning(
             "the etcd upgrade",
             because: "this version of Evenkeel does not know which etcd version \(target) ships",
-            fix: "read the release notes, because all members need \(needed) before a minor upgrade of etcd"
+            fix: """
+                check the release notes; if etcd moves to a new minor version, all members must first run etcd \
+                \(needed) or later
+                """
         )
     }
 
@@ -85,7 +88,7 @@ package struct EtcdUpgradeCheck: Sendable {
         let versions = Set(found.compactMap { havePods ? $0.etcd : $0.release }).sorted().map { "\($0)" }.joined(
             separator: " and "
         )
-        let what = havePods ? "etcd \(versions)" : "\(versions), whose etcd is older than \(needed)"
+        let what = havePods ? "etcd \(versions)" : "\(versions), which bundles an etcd older than \(needed)"
         let subject = "\(names.joined(separator: ", ")) \(names.count == 1 ? "runs" : "run") \(what)"
         var result = UpgradeIssue(change, subject, effect: change.effect ?? "")
         if target.minor < change.minor {
@@ -97,7 +100,9 @@ package struct EtcdUpgradeCheck: Sendable {
             let releases = DistributionEtcd.releases(of: distribution, reaching: limit)
         {
             result.fix =
-                "first upgrade the servers to a release from \(releases) (no later), whose etcd is new enough"
+                """
+                first upgrade the servers to a release in the range \(releases), which bundles a recent enough etcd
+                """
         } else if mayBeKubeadm, let own = change.withKubeadm {
             result.fix = "\(LocalizableMessage(own.remedy)): \(command: LocalizableMessage(own.command))"
         }

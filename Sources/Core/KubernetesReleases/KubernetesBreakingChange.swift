@@ -173,10 +173,12 @@ extension KubernetesBreakingChange {
     private var defaultRemedy: String {
         switch kind {
         case .gate:
-            set == nil ? "remove it from --feature-gates and featureGates" : "remove it, or set it to its default"
+            set == nil
+                ? "remove the feature gate from --feature-gates, and from featureGates in the component's config"
+                : "remove the setting, or reset it to its default"
         case .api where stored == true: "delete all such objects before the upgrade"
-        case .api: "update the manifests and clients that use it before the upgrade"
-        case .etcd: "remove it from etcd.local.extraArgs in kubeadm-config, or from etcd's own config"
+        case .api: "update the manifests and clients that use this API before the upgrade"
+        case .etcd: "remove the flag from etcd.local.extraArgs in kubeadm-config, or from etcd's own config"
         case .volume: "migrate the data to CSI volumes before the upgrade"
         case .flag, .configuration, .runtime, .note: "remove it"
         }

@@ -51,8 +51,8 @@ package struct KubernetesBreakingChangeTable: Sendable {
         if minor <= lastKnownMinor { return nil }
         let last = "1.\(lastKnownMinor)"
         return UpgradeCheckSkippedWarning(
-            "what later Kubernetes releases remove",
-            because: "this version of Evenkeel only knows releases up to \(last)",
+            "for removals in newer Kubernetes releases",
+            because: "this version of Evenkeel has data only for releases up to \(last)",
             fix: "use a newer Evenkeel, or read the Kubernetes release notes"
         )
     }
@@ -66,7 +66,7 @@ package struct KubernetesBreakingChangeTable: Sendable {
         let release = "1.\(first)"
         return UpgradeCheckSkippedWarning(
             "the cluster's feature gates",
-            because: "this version of Evenkeel only knows of removals since \(release)",
+            because: "this version of Evenkeel only knows about feature gates removed in \(release) or later",
             fix:
                 "read the Kubernetes release notes, because a removed feature gate prevents its component from starting"
         )

@@ -23,12 +23,17 @@ extension ReleaseCompatibilityCheck {
             let fix =
                 fact.stored == true
                 ? nil
-                : fact.successor.map { "migrate the manifests and clients that use it to \($0) before the upgrade" }
+                : fact.successor.map {
+                    "before the upgrade, migrate the manifests and clients that use this API to \($0)"
+                }
             return objects.sorted().map { object in
                 var issue = UpgradeIssue(fact, object, effect: "", fix: fix)
                 issue.message =
-                    "\(object) was written as \(api), which Kubernetes 1.\(fact.minor) no longer serves"
-                    + (fact.stored == true ? ": the object becomes unreadable" : "")
+                    """
+                    the object \(object) was last written through \(api), which Kubernetes 1.\(fact.minor) no longer \
+                    serves
+                    """
+                    + (fact.stored == true ? ", so it will become unreadable" : "")
                 return issue
             }
         }
@@ -49,7 +54,7 @@ extension ReleaseCompatibilityCheck {
                 severity: .warning,
                 fix:
                     "find the client in the audit log (annotation k8s.io/deprecated) and update it before the "
-                    + "upgrade; built-in controllers are upgraded with Kubernetes"
+                    + "upgrade; no action is needed if the client is a built-in controller"
             )
             issue.message =
                 "a client uses \(api.name), which Kubernetes \(api.removedIn) no longer serves"
@@ -76,7 +81,7 @@ extension ReleaseCompatibilityCheck {
             return objects.sorted().map { object in
                 var issue = UpgradeIssue(fact, object, effect: "", severity: .warning)
                 issue.message =
-                    "\(object) uses volume type \(kind), which Kubernetes 1.\(fact.minor) does not mount"
+                    "\(object) uses volume type \(kind), which Kubernetes 1.\(fact.minor) cannot mount"
                 if let driver, let without {
                     issue.message +=
                         " without the driver \(driver), which is missing on \(without.joined(separator: ", "))"
@@ -122,7 +127,7 @@ extension ReleaseCompatibilityCheck {
             }
             // Custom resources select nodes too, and Evenkeel does not read them. So to find no user is no proof.
             guard cluster.nodes.contains(where: { $0.labels[Self.master] != nil }) else { return users }
-            return users + ["anything that selects \(Self.master), not just pods"]
+            return users + ["objects or tools may select nodes by the label \(Self.master)"]
         case .toleratesOnlyMaster:
             return podNames { pod in
                 guard pod.node.map(servers.contains) == true, !pod.isMirror else { return false }

@@ -100,7 +100,7 @@ package struct ReleaseCompatibilityCheck: Sendable {
                         || cluster.upgradeCheckData.simulatedMinorsByNode[node.name]?.contains(cleaner) == true)
             } ?? false
         if isRemovedByKubeadm, let cleaner = change.cleaner {
-            let effect = "the component does not recognize this setting, which kubeadm removes in 1.\(cleaner)"
+            let effect = "this setting is no longer supported, but kubeadm 1.\(cleaner) removes it during the upgrade"
             return UpgradeIssue(change, subject, effect: effect, severity: .info, fix: "no action needed with kubeadm")
         }
         let isHandled = change.kind != .gate && handled(argument.name)
@@ -130,7 +130,10 @@ package struct ReleaseCompatibilityCheck: Sendable {
         else { return [] }
         return table.kubeadmCleanups.filter { $0.minor > old && $0.minor < new }.map { change in
             let argument = change.when?.argument ?? change.name
-            let subject = "\(node.name) goes from 1.\(old) to 1.\(new) in one step with the argument \(argument)"
+            let subject = """
+                \(node.name) would be upgraded directly from 1.\(old) to 1.\(new) and may still have the flag \
+                \(argument)
+                """
             return UpgradeIssue(change, subject, effect: change.effect ?? "", severity: handled(argument) ? .info : nil)
         }
     }
@@ -176,7 +179,7 @@ extension ReleaseCompatibilityCheck {
         if when.runtime != nil { return ("\(node.name) runs \(node.containerRuntime)", nil) }
         if when.kernel != nil, let kernel = node.kernel { return ("\(node.name) runs Linux \(kernel)", nil) }
         if when.servers != nil { return ("\(node.name) is one of \(servers.count) API servers", nil) }
-        return ("\(node.name) skips intermediate versions", nil)
+        return ("\(node.name) would skip intermediate Kubernetes versions", nil)
     }
 
     private func cgroupSubject(
@@ -216,11 +219,11 @@ extension KubernetesBreakingChange {
     fileprivate var defaultEffect: String {
         switch kind {
         case .gate where set != nil: "the component rejects this value and fails to start"
-        case .gate: "the component does not recognize this feature gate and fails to start"
-        case .configuration: "the component rejects this configuration and fails to start"
+        case .gate: "this feature gate is no longer recognized and will prevent the component from starting"
+        case .configuration: "this configuration is no longer accepted and will prevent the component from starting"
         default:
             when == nil && !name.contains("=")
-                ? "the component does not recognize this argument and fails to start"
+                ? "this argument is no longer recognized and prevents startup"
                 : "the component rejects this value and fails to start"
         }
     }

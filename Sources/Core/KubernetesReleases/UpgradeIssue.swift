@@ -28,7 +28,7 @@ package struct UpgradeIssue: Hashable, Sendable {
     ) {
         self.change = change
         self.severity = severity ?? change.severity
-        message = "\(subject): as of 1.\(change.minor), \(effect)"
+        message = "\(subject): as of Kubernetes 1.\(change.minor), \(effect)"
         self.fix = LocalizableMessage(fix ?? change.advice)
         component = change.component
     }

@@ -23,10 +23,17 @@ extension DataLoss {
     /// What the eviction does to `owner`, the pod or its workload.
     package func consequence(for owner: String) -> LocalizableMessage {
         switch self {
-        case .emptyDir(let path): "\(owner) loses the data in \(path), because an eviction deletes that volume"
+        case .emptyDir(let path): "\(owner) will lose the data in \(path), because eviction deletes emptyDir volumes"
         case .hostPath(let path):
-            "\(owner) stores data in \(path) on its node, and may start on a node without that data"
-        case .otherImage(let now, let next): "\(owner) has data written by image \(now), and would open it with \(next)"
+            """
+            \(owner) stores data in \(path) on its current node, and may restart on a node that does not have that \
+            data
+            """
+        case .otherImage(let now, let next):
+            """
+            \(owner) runs image \(now), but its template specifies \(next), so an eviction would start that image on \
+            the existing data
+            """
         }
     }
 }
@@ -45,10 +52,14 @@ extension NodeLocalData {
     package func consequence(ofRemoving node: String) -> LocalizableMessage {
         switch self {
         case .claim(let claim, let volume):
-            "the data of PVC \(claim) is lost with \(node), because volume \(volume) exists only on that node"
-        case .releasedVolume(let name): "the retained data of PersistentVolume \(name) is lost with \(node)"
-        case .daemonSet(let id): "\(node) is being removed, along with the data replicas that \(id) stores there"
-        case .hostPath(let path, let id): "the data of \(id) in \(path) is lost with \(node)"
+            """
+            the data in PVC \(claim) will be lost when \(node) is removed, because volume \(volume) exists only on \
+            that node
+            """
+        case .releasedVolume(let name):
+            "the retained data in PersistentVolume \(name) will be lost when \(node) is removed"
+        case .daemonSet(let id): "removing \(node) would destroy the data replicas that \(id) stores there"
+        case .hostPath(let path, let id): "the data that \(id) stores in \(path) will be lost when \(node) is removed"
         }
     }
 }

@@ -167,6 +167,8 @@ extension Finding {
         case machineUnknown = "machine-unknown"
         /// A check was skipped, because its data did not load or is missing from Evenkeel's built-in tables.
         case notChecked = "not-checked"
+        /// The plan installs the updates with which a node has failed in an earlier run.
+        case failedUpdate = "failed-update"
         /// The request selects no node that needs work.
         case nothingToDo = "nothing-to-do"
     }

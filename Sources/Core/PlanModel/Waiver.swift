@@ -84,11 +84,11 @@ package enum WaiverError: Error, Hashable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .form: "write it as \"RULE SUBJECT until YYYY-MM-DD: reason\""
+        case .form: "use the form \"RULE SUBJECT until YYYY-MM-DD: reason\""
         case .rule(let text):
-            "\(text) is not a waivable rule; choose from: "
+            "\"\(text)\" is not a waivable rule; choose from: "
                 + Finding.Rule.waivable.map(\.rawValue).joined(separator: ", ")
-        case .date(let text): "\(text) is not a date: write it as \(TypedTime.examples)"
+        case .date(let text): "invalid date \"\(text)\"; use the form \(TypedTime.examples)"
         }
     }
 }

@@ -47,7 +47,7 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
     func missingComponent(on node: Node, holding held: [String], in cluster: WatchedClusterCache) -> LocalizableMessage?
     {
         let present = NodeReadiness(of: node, in: cluster)
-        if let taint = node.taints.first(where: \.isNotReadyTaint) { return "it has the taint \(taint.key)" }
+        if let taint = node.taints.first(where: \.isNotReadyTaint) { return "the node has the taint \(taint.key)" }
         if let pod = staticPods.first(where: { !present.staticPods.contains($0) }) { return "\(pod) is not Ready" }
         // Skip the other checks in a single-node cluster. Evicted pods, such as CoreDNS, start only after the uncordon
         // there. The other components might need these pods.
@@ -56,7 +56,7 @@ package struct NodeReadiness: Hashable, Sendable, Codable {
             return "\(agent) has no Ready pod on the node"
         }
         for (name, count) in devices.sorted(by: { $0.key < $1.key }) where present.devices[name, default: 0] < count {
-            return "it advertises \(present.devices[name, default: 0]) \(name), down from \(count)"
+            return "the node advertises \(present.devices[name, default: 0]) \(name), down from \(count)"
         }
         let driver = drivers.first { !present.drivers.contains($0) }
         return driver.map { "volume driver \($0) has not registered on the node" }

@@ -22,7 +22,10 @@ package struct NodeSkipReason: Hashable, Sendable {
     package static func cordoned(by owner: String?) -> NodeSkipReason {
         NodeSkipReason(
             code: .other,
-            text: "has since been cordoned by \(NodeSkipReason.name(ofOwner: owner)), and is left as is"
+            text: """
+                was cordoned by \(NodeSkipReason.name(ofOwner: owner)) after the plan was created, so Evenkeel left \
+                it unchanged
+                """
         )
     }
 
@@ -36,11 +39,11 @@ package struct NodeSkipReason: Hashable, Sendable {
     ) -> NodeSkipReason {
         let who = owner.map { name(ofOwner: $0.isEmpty ? nil : $0) }
         let what: LocalizableMessage? = who.map {
-            "was uncordoned during maintenance, and is now cordoned by \($0)"
+            "the node was uncordoned during maintenance and then cordoned by \($0)"
         }
         let text: LocalizableMessage =
-            "\(what ?? "was uncordoned by someone during maintenance"): left as is, with \(completedSteps) of "
-            + "\(steps, "step") done"
+            "\(what ?? "the node was uncordoned by someone during maintenance"), so Evenkeel left it as is after "
+            + "\(completedSteps) of \(steps, "step")"
         return NodeSkipReason(code: .other, text: text)
     }
 

@@ -35,28 +35,30 @@ enum UncordonBlocker {
         switch self {
         case .gone: return "the node is no longer in the cluster"
         case .notReady(let message):
-            let text: LocalizableMessage = time.map { "not Ready \($0) after its steps" } ?? "not Ready yet"
+            let text: LocalizableMessage =
+                time.map { "the node is still not Ready \($0) after maintenance" } ?? "not Ready yet"
             return text.with(detail: message)
         case .probePodNotStarted(let reason):
             let text: LocalizableMessage =
-                time.map { "no pod has started on the node \($0) after its steps" } ?? "no pod has started there yet"
+                time.map { "no pod has started on the node in the \($0) since maintenance ended" }
+                ?? "no pod has started on the node yet"
             return text.with(detail: reason)
         case .lostConnection(let reason): return reason
         case .connectionsNotTried(let reason): return reason
-        case .staleReady: return "the node must stay Ready for a while after its last step"
-        case .machineNotCompared: return "comparing the machine with its earlier state"
+        case .staleReady: return "monitoring the node's readiness after the last playbook step"
+        case .machineNotCompared: return "comparing the machine with its state before maintenance"
         case .servicesNotAsked: return "checking the probes and the load balancer"
         case .serviceFails(let reason, _): return reason
         case .noReportSinceReboot:
-            return time.map { "its kubelet has not reported since the reboot, \($0) ago" }
-                ?? "its kubelet has not reported since the reboot"
+            return time.map { "the kubelet has not reported its status since the reboot \($0) ago" }
+                ?? "the kubelet has not reported its status since the reboot"
         case .missingComponent(let missing):
-            return time.map { "Ready, but not operational \($0) after its steps: \(missing)" }
-                ?? "Ready, but not operational yet: \(missing)"
+            return time.map { "the node is Ready, but still not operational \($0) after maintenance (\(missing))" }
+                ?? "the node is Ready, but not operational yet (\(missing))"
         case .outdatedAPIServer(let wanted):
-            return "its kubelet is at \(wanted), but its API server still runs an older version"
+            return "the node's kubelet is at \(wanted), but its API server still runs an older version"
         case .oldKubelet(let version, let wanted):
-            return "still reports kubelet \(version?.description ?? "unknown"), not \(wanted)"
+            return "the kubelet still reports version \(version?.description ?? "unknown") instead of \(wanted)"
         }
     }
 }

@@ -24,7 +24,7 @@ final class CurlThread: Sendable {
             let (readEnd, writeEnd) = try FileDescriptor.pipe()
             wakeUpPipe = (readEnd, writeEnd)
         } catch {
-            preconditionFailure("no pipe to wake a thread by: \(error)")
+            preconditionFailure("cannot create a wakeup pipe: \(error)")
         }
         let thread = Thread { CurlEventLoop(self).run() }
         thread.name = "http"

@@ -10,7 +10,7 @@ package enum AESCounterMode {
         guard key.count == 32, context != nil,
             EVP_EncryptInit_ex(context, EVP_aes_256_ctr(), nil, key, [UInt8](repeating: 0, count: 16)) == 1,
             EVP_EncryptUpdate(context, &result, &length, bytes, CInt(bytes.count)) == 1
-        else { preconditionFailure("libcrypto has no AES-256 for this key") }
+        else { preconditionFailure("libcrypto cannot initialize AES-256 with this key") }
         return result
     }
 }

@@ -6,7 +6,7 @@ package struct SHA256: ~Copyable {
 
     package init() {
         guard let context = EVP_MD_CTX_new(), EVP_DigestInit_ex(context, EVP_sha256(), nil) == 1 else {
-            preconditionFailure("libcrypto has no SHA-256")
+            preconditionFailure("libcrypto does not provide SHA-256")
         }
         self.context = context
     }

@@ -26,22 +26,23 @@ extension SSHError: CustomStringConvertible {
         case .unreachable(let endpoint, let reason):
             "\(endpoint): cannot connect (\(reason)); check the host name, the network and the firewall"
         case .localSetupFailed(let endpoint, let reason):
-            "\(endpoint): connection not attempted: \(reason); fix the ssh config"
+            "\(endpoint): cannot start the connection (\(reason)); check the ssh config"
         case .timedOut(let endpoint, let phase, let limit):
             "\(endpoint): \(phase.rawValue) timed out after \(limit); check the host and the network, or raise the timeout"
         case .noBanner(let endpoint):
-            "\(endpoint): connection closed before the SSH banner; the server is busy (MaxStartups in sshd_config) or "
-                + "rejects this address: retry with fewer concurrent connections"
+            "\(endpoint): connection closed before the SSH banner; the server may be busy (MaxStartups in "
+                + "sshd_config) or may be blocking connections from this machine. Retry with fewer concurrent "
+                + "connections"
         case .handshakeFailed(let endpoint, let reason):
-            "\(endpoint): SSH handshake failed (\(reason)); check that sshd is on this port and supports current algorithms"
+            "\(endpoint): SSH handshake failed (\(reason)); check that sshd is listening on this port and supports modern algorithms"
         case .noCommonAlgorithm(let endpoint, let mismatch):
-            "\(endpoint): the server accepts only \(mismatch.kind)s that libssh2 \(LibSSH2.version) lacks "
-                + "(\(mismatch.offered.joined(separator: ", "))); install the OpenSSH client for Evenkeel to use, or "
-                + "add \(mismatch.supported.first ?? "another") to \(mismatch.keyword) in the server's sshd_config"
+            "\(endpoint): the server offers only \(mismatch.kind)s that libssh2 \(LibSSH2.version) does not support (\(mismatch.offered.joined(separator: ", "))); "
+                + "install the OpenSSH client so that Evenkeel can use it, or add "
+                + "\(mismatch.supported.first ?? "another") to \(mismatch.keyword) in the server's sshd_config"
         case .connectionLost(let endpoint, let reason):
             "\(endpoint): connection lost (\(reason)); check that the host is up, then retry"
         case .connectionClosed(let endpoint):
-            "\(endpoint): connection closed; reconnect"
+            "\(endpoint): connection closed; retry the command"
         case .libraryUnavailable(let reason):
             "cannot use libssh2 (\(reason)); check its installation and available memory"
         default: ""
@@ -51,21 +52,22 @@ extension SSHError: CustomStringConvertible {
     private var hostKeyText: String {
         switch self {
         case .hostKeyUnknown(let endpoint, let type, let fingerprint, let listed, let source) where listed.isEmpty:
-            "\(endpoint): unknown host key \(type) \(fingerprint); verify it against the server's key and add it to "
-                + "\(source), or trust unlisted servers with --accept-new-host-keys"
+            "\(endpoint): unknown host key \(type) \(fingerprint); verify the fingerprint and add the key to \(source), "
+                + "or trust new hosts with --accept-new-host-keys"
         case .hostKeyUnknown(let endpoint, let type, let fingerprint, let listed, let source):
             "\(endpoint): unknown host key \(type) \(fingerprint) (\(source) lists only "
-                + "\(listed.joined(separator: ", "))); verify it against the server's key and add it"
+                + "\(listed.joined(separator: ", ")) for this host); verify the fingerprint, then add the key to that "
+                + "file"
         case .hostKeyMismatch(let endpoint, let type, let fingerprint, let expected):
-            "\(endpoint): HOST KEY CHANGED: the server presented \(type) \(fingerprint), expected "
-                + "\(expected.map { "\($0.fingerprint) (\($0.location))" }.joined(separator: " or ")); stop unless "
-                + "the server was reinstalled, in which case replace that line"
+            "\(endpoint): HOST KEY CHANGED: the server presented \(type) \(fingerprint) instead of "
+                + "\(expected.map { "\($0.fingerprint) (\($0.location))" }.joined(separator: " or ")). If the server "
+                + "was reinstalled, replace its known_hosts entry; otherwise, do not connect"
         case .hostKeyRevoked(let endpoint, let listedKey):
-            "\(endpoint): the server presented the revoked key \(listedKey.type) \(listedKey.fingerprint) "
-                + "(\(listedKey.location)); do not log in, and replace the host key"
+            "\(endpoint): the server's host key \(listedKey.type) \(listedKey.fingerprint) is marked as revoked in "
+                + "\(listedKey.location). Do not connect over SSH until the key has been replaced on the server"
         case .hostCertificateUnsupported(let endpoint, let listedKey):
-            "\(endpoint): trusted only through a certificate authority (\(listedKey.location)), which libssh2 cannot "
-                + "verify; add the server's host key"
+            "\(endpoint): the host is trusted only through a certificate authority (\(listedKey.location)), but "
+                + "libssh2 cannot verify host certificates; add the server's host key to known_hosts"
         case .hostKeyNotRecorded(let endpoint, let fingerprint, let reason):
             "\(endpoint): could not save the new host key \(fingerprint) (\(reason)); make known_hosts writable"
         default: ""
@@ -77,11 +79,11 @@ extension SSHError: CustomStringConvertible {
         case .keyUnreadable(let path, let reason):
             "\(path): cannot read the private key (\(reason)); check the path and its permissions"
         case .keyUnusable(let path, let reason):
-            "\(path): invalid private key: \(reason); use an OpenSSH or PEM private key"
+            "\(path): invalid private key (\(reason)); use an OpenSSH or PEM private key"
         case .keyNeedsPassphrase(let path):
             "\(path): the private key is encrypted; provide its passphrase"
         case .wrongPassphrase(let path):
-            "\(path): wrong passphrase for this private key; check it"
+            "\(path): wrong passphrase for this private key"
         case .authenticationRefused(let endpoint, let tried, let offered, let rsaSignatureTooOld, let words):
             refusalText(endpoint, tried: tried, offered: offered, rsaSignatureTooOld: rsaSignatureTooOld, words: words)
         case .questionUnanswered(let endpoint, let question):
@@ -101,15 +103,19 @@ extension SSHError: CustomStringConvertible {
         let start = "\(endpoint): login refused" + (words.isEmpty ? "" : " (\u{201C}\(words)\u{201D})")
         if !offered.isEmpty, !offered.contains("publickey") {
             return
-                "\(start); tried \(list(tried)), but a key is not enough: the server requires \(list(offered)); "
-                + "answer its prompts in a terminal, or open a ControlMaster with `ssh` first"
+                "\(start); tried \(list(tried)). The server requires \(list(offered)) authentication, so a key alone "
+                + "is not enough. Answer the login prompts in a terminal, or open a ControlMaster connection with "
+                + "`ssh` first"
         }
         let fix =
             rsaSignatureTooOld
-            ? "libssh2 \(LibSSH2.version) signs with an encrypted RSA key file in a way that current servers reject: "
-                + "add the key to an agent (ssh-add), or use an ed25519 key"
-            : "check the user name (for root, set `ssh.user: root`) and that the key is in the server's authorized_keys"
-        return "\(start); tried \(list(tried)), the server accepts \(list(offered)); \(fix)"
+            ? "libssh2 \(LibSSH2.version) signs with an outdated algorithm when an RSA key file is encrypted, so "
+                + "add the key to an agent with ssh-add, or use an ed25519 key"
+            : """
+            check that the user name is correct (for root, set `ssh.user: root`) and that the key is in the \
+            server's authorized_keys
+            """
+        return "\(start); tried \(list(tried)) (the server accepts: \(list(offered))); \(fix)"
     }
 
     private var commandText: String {
@@ -117,7 +123,10 @@ extension SSHError: CustomStringConvertible {
         case .channelRefused(let endpoint, let reason):
             "\(endpoint): could not open a channel (\(reason)); check MaxSessions in the server's sshd_config"
         case .commandRefused(let endpoint):
-            "\(endpoint): the server refuses to run commands for this user; check ForceCommand and the key's options"
+            """
+            \(endpoint): the server refuses to run commands for this user; check ForceCommand in sshd_config and the \
+            key's options in authorized_keys
+            """
         case .commandTimedOut(let endpoint, let limit):
             "\(endpoint): the command timed out after \(limit) and may still be running; check the host or raise the timeout"
         case .forwardingRefused(let endpoint, let destination, let reason):
@@ -135,8 +144,8 @@ extension SSHError: CustomStringConvertible {
             "cannot read \(path) (\(reason)); check the path and its permissions"
         case .transferFailed(let endpoint, let path, let problem): "\(endpoint): \(path): \(problem.text)"
         case .transferStalled(let endpoint, let limit):
-            "\(endpoint): the file transfer stalled for \(limit); check the host and the network, then retry to "
-                + "resume it"
+            "\(endpoint): the file transfer stalled for \(limit); check the host and the network, then retry (the "
+                + "transfer resumes where it stopped)"
         default: ""
         }
     }
@@ -149,11 +158,14 @@ extension SSHUploadError {
         case .permissionDenied: "permission denied; choose another path, or log in as a user with write access"
         case .readOnly: "the file system is read-only; choose another path, or remount it read-write"
         case .noSpace(let needed, let free):
-            "no space left: \(needed) bytes needed, \(free) free; free up space, or choose another path"
-        case .notAFile: "exists but is not a regular file; choose another path"
+            "not enough disk space (\(needed) bytes needed, \(free) available); free up space, or choose another path"
+        case .notAFile: "the path exists but is not a regular file; choose another path"
         case .digestMismatch(let expected, let found):
-            "the uploaded file has SHA-256 \(found), expected \(expected); check whether it changed during the upload"
-        case .server(let message): "the server reported \"\(message)\"; check its log"
+            """
+            the uploaded file has SHA-256 \(found) instead of \(expected); check whether the file changed during the \
+            upload
+            """
+        case .server(let message): "the server reported \"\(message)\"; check the server's logs"
         }
     }
 }

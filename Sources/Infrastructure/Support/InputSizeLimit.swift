@@ -9,10 +9,10 @@ package struct InputSizeLimit: Sendable {
 
         package var description: String {
             switch self {
-            case .size(let bytes): "is larger than \(Self.text(of: bytes)): is this the right file?"
+            case .size(let bytes): "exceeds the size limit of \(Self.text(of: bytes)): is this the right file?"
             case .memory(let bytes):
-                "needs at least \(bytes >> 20) MiB of memory, more than this process can allocate: is this the right "
-                    + "file? If so, raise the memory limit"
+                "needs at least \(bytes >> 20) MiB of memory to parse, more than this process can allocate: check "
+                    + "that this is the right file, or raise the memory limit"
             }
         }
 

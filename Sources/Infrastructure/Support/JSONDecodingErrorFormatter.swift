@@ -11,7 +11,7 @@ package enum JSONDecodingErrorFormatter {
         case DecodingError.keyNotFound(let key, let context):
             "\(keyPath(context.codingPath + [key])) is missing"
         case DecodingError.valueNotFound(_, let context):
-            "\(keyPath(context.codingPath)) is null: set a value, or remove it"
+            "\(keyPath(context.codingPath)) must have a value, but is null"
         case DecodingError.typeMismatch(let type, let context):
             "\(keyPath(context.codingPath)) must be \(typeDescription(of: type))"
         case DecodingError.dataCorrupted(let context) where context.codingPath.isEmpty:
@@ -52,9 +52,9 @@ package enum JSONDecodingErrorFormatter {
             let before = position.map { document.utf8.prefix($0) } ?? document.utf8[...]
             let line = before.count { $0 == UInt8(ascii: "\n") } + 1
             return position == nil
-                ? "ends unexpectedly on line \(line)"
-                : "line \(line) is not valid JSON (a missing comma or quote, or a comment)"
+                ? "unexpected end of file on line \(line)"
+                : "invalid JSON on line \(line) (check for a missing comma or quote, or a comment)"
         }
-        return "is not valid JSON"
+        return "not valid JSON"
     }
 }

@@ -24,7 +24,7 @@ package enum TextFileDecoder {
     ///   might contain a secret.
     package static func decode(_ data: Data, of file: String) throws(UserError) -> String {
         if let text = decode(data) { return text }
-        throw UserError("\(file):\(firstInvalidLine(of: data)): not valid UTF-8: save the file as UTF-8")
+        throw UserError("\(file):\(firstInvalidLine(of: data)): invalid UTF-8 (save the file as UTF-8)")
     }
 
     /// Returns the number of the first line that is not valid UTF-8, counted from 1.

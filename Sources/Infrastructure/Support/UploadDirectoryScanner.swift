@@ -40,7 +40,7 @@ package enum UploadDirectoryScanner {
                 }
                 if lstat(whole, &own) == 0, own.st_mode & S_IFMT == S_IFLNK, !isInside(whole, folder) {
                     warn(
-                        "\(whole) is a symlink that points outside its directory: uploading \(realPath(of: whole)) instead"
+                        "\(whole) is a symlink to a path outside the directory being uploaded; uploading its target, \(realPath(of: whole))"
                     )
                 }
                 if kind == S_IFDIR { waiting.append("\(path)/") } else { files.append(path) }

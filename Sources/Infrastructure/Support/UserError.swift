@@ -18,7 +18,7 @@ extension UserError {
     package init(writing path: String, _ error: any Error) {
         let isFull = (error as? CocoaError)?.code == .fileWriteOutOfSpace
         self.init(
-            "\(path): cannot be written: \(isFull ? "the disk is full: free up space" : error.localizedDescription)"
+            "cannot write \(path): \(isFull ? "the disk is full (free up some space)" : error.localizedDescription)"
         )
     }
 }

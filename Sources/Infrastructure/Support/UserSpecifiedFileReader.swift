@@ -30,7 +30,7 @@ package enum UserSpecifiedFileReader {
         let descriptor = isInput ? dup(0) : open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else {
             if errno == ENOENT || errno == ENOTDIR { return nil }
-            throw UserError("\(path): cannot be read (\(String(cString: strerror(errno))))")
+            throw UserError("cannot read \(path) (\(String(cString: strerror(errno))))")
         }
         defer { close(descriptor) }
         var status = stat()
@@ -58,7 +58,7 @@ package enum UserSpecifiedFileReader {
             if count == 0 { return data }
             if count < 0 {
                 if errno == EINTR { continue }
-                throw UserError("\(path): cannot be read (\(String(cString: strerror(errno))))")
+                throw UserError("cannot read \(path) (\(String(cString: strerror(errno))))")
             }
             if data.count + count > expectedSize { try check(data.count + count) }
             data.append(contentsOf: part[..<count])

@@ -60,9 +60,9 @@ package final class APIServerWaiter: Sendable {
             if state.failure == nil, state.isInterrupted || now.since(since) >= Self.timeout {
                 let end =
                     state.isInterrupted
-                    ? "interrupted while" : "gave up after \(DurationFormatter.text(Self.timeout)) of"
+                    ? "interrupted while" : "timed out after \(DurationFormatter.text(Self.timeout)) of"
                 state.failure = .unreachable(
-                    "\(end) waiting for the API server\(steps); rerun this command when the API server responds: \(error)"
+                    "\(end) waiting for the API server\(steps). Rerun this command once the API server responds (last error: \(error))"
                 )
             }
             if let failure = state.failure { throw failure }
@@ -70,7 +70,7 @@ package final class APIServerWaiter: Sendable {
             state.lastNote = now
             let left = DurationFormatter.text((since + Self.timeout).since(now))
             return
-                "waiting for the API server to continue \(run), for up to \(left) (Ctrl-C to stop waiting)\(steps): \(error)"
+                "waiting for the API server before resuming \(run) (up to \(left); Ctrl-C to stop waiting)\(steps); last error: \(error)"
         }
         if let line { note(line) }
         DebugLog.retry("wait-for-server", delay: Self.retryInterval, error: error)

@@ -68,7 +68,7 @@ package struct HealthReport: Sendable {
                 count == 0 ? .broken : .warning,
                 "\(workload.id.namespace)/\(workload.id.name)",
                 "\(count) of \(wanted) \(cluster.wording.pod)s are healthy",
-                fix: "bring unavailable hosts back, or find out why the workload does not start"
+                fix: "bring any unavailable hosts back online, or find out why the workload is not starting"
             )
         }
     }
@@ -80,10 +80,16 @@ package struct HealthReport: Sendable {
                 "closed-host",
                 .warning,
                 node.name,
-                "it is \(cluster.wording.cordoned) by \(node.cordonOwner ?? "someone else")",
+                """
+                the host was \(cluster.wording.cordoned) by \(node.cordonOwner ?? "someone else") and is still out of \
+                service
+                """,
                 fix: node.cordonOwner == nil
-                    ? "find out who took the node out of service, then run `\(command)`"
-                    : "if no run is active on the node, continue with `evenkeel resume`, undo with `evenkeel abort`, or run `\(command)`"
+                    ? """
+                    find out who did this and why, then run `\(command)` (`nobody` means that no owner is \
+                    recorded)
+                    """
+                    : "if that run has stopped, continue it with `evenkeel resume`, cancel it with `evenkeel abort`, or return the host to service with `\(command)`"
             )
         }
     }

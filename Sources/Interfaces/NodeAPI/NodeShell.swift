@@ -73,7 +73,7 @@ package struct RunningScriptProcess: Hashable, Sendable {
     package init(process: Int?) { self.process = process }
 
     /// A description for messages, for example `process 4242`.
-    package var text: LocalizableMessage { process.map { "process \($0)" } ?? "process unknown" }
+    package var text: LocalizableMessage { process.map { "process \($0)" } ?? "PID unknown" }
 }
 
 extension NodeShell {

@@ -32,10 +32,15 @@ package struct OrderUploadRules: Sendable {
         let isNamed = secrets.contains { UploadDirectoryScanner.isInside(path, $0) || Self.isSameFile(path, $0) }
         if isNamed || Self.hasCredentials(path) {
             return
-                "\(path) is a site secret, so an order may upload it only if the site lists it in `orders.allowedFiles`"
+                """
+                orders cannot upload \(path), because this site treats the file as a secret: to allow the upload, list \
+                the file in `orders.allowedFiles`
+                """
         }
         if orders.uploadFolders.contains(where: { UploadDirectoryScanner.isInside(path, $0) }) { return nil }
-        return "\(path) is outside the site's `orders.uploadFolders`: ship it in a bundle"
+        return """
+            \(path) is outside the site's `orders.uploadFolders`: deliver the order as a bundle that includes the file
+            """
     }
 
     private static func isSameFile(_ path: String, _ other: String) -> Bool {

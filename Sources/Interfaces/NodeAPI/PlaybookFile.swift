@@ -25,9 +25,9 @@ package struct PlaybookFile: Sendable {
                 PlaybookCatalog.names.contains(stem)
                 ? stem : SpellingSuggestion.nearest(to: stem, in: PlaybookCatalog.names)
             let fix =
-                nearest.map { "did you mean the built-in \($0)?" }
+                nearest.map { "did you mean the built-in playbook `\($0)`?" }
                 ?? "specify a file, or a name from `evenkeel playbook list`"
-            throw UserError("\(name): no such playbook: \(fix)")
+            throw UserError("playbook `\(name)` not found: \(fix)")
         }
     }
 

@@ -33,7 +33,7 @@ package struct PlaybookStepPermissionCallbacks: Sendable {
     /// Called before the reset of a machine that has not answered since its reboot from this boot ID. Returns why it
     /// must not be reset. Nil means that the reset is recorded, and must follow.
     package var requestReset: @Sendable (_ rebootedFrom: String) async throws -> LocalizableMessage? = { _ in
-        "no run has authorized the reset"
+        "machines are reset only as part of a run"
     }
     /// Called after a step has failed, before its undo script runs.
     package var willUndo: @Sendable () async throws -> Void = {}
@@ -87,7 +87,7 @@ extension PlaybookStepPermissionCallbacks {
 package struct SupersededByNewerRunError: Error, Hashable, CustomStringConvertible {
     package init() {}
 
-    package var description: String { "another run has since worked on this machine" }
+    package var description: String { "a newer run has taken over this machine" }
 }
 
 /// The IDs that a machine reports about itself.

@@ -15,7 +15,7 @@ struct DoctorReportSummary {
     /// - Parameter problems: nil if the check has failed.
     init(_ problems: [ClusterDiagnosis.Problem]?) {
         guard let findings = problems?.map({ CheckAndSeverity(check: $0.check, severity: $0.severity.rawValue) }) else {
-            lines = ["the check failed: run `evenkeel doctor` at the site"]
+            lines = ["the diagnostics could not be completed: run `evenkeel doctor` at the site"]
             return
         }
         var counts: [CheckAndSeverity: Int] = [:]

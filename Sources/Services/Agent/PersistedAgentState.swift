@@ -100,7 +100,10 @@ struct PersistedAgentState: Codable {
         } catch {
             DebugLog.dropped(error)
             throw UserError(
-                "\(file) is corrupt, so an old order could be replayed: restore the file from a backup"
+                """
+                \(file) is corrupt, so the agent cannot tell which orders it has already executed: restore the file \
+                from a backup
+                """
             )
         }
     }

@@ -27,7 +27,7 @@ extension RemoteSiteAgent {
         }
         if order.action == .maintain { return try savePendingStandingOrder(verified) }
         guard order.action == .run, let text = order.plan else { return }
-        var source = try restoringRealNames(try Self.source(of: text, verified.incoming.name))
+        var source = try restoringRealNames(try Self.source(of: text))
         if let playbook = source.plan.playbook, let moved = try await unpackFiles(of: verified, for: playbook) {
             source.plan.playbook = moved
             source.text = try source.plan.text()
@@ -51,7 +51,7 @@ extension RemoteSiteAgent {
                 return nil
             }
             throw WorkOrderRejectedError(
-                "does not include \(file.path): deliver the order in a bundle",
+                "\(file.path) is missing. Deliver the order again, bundled with that file",
                 isTemporary: true
             )
         }
@@ -71,7 +71,7 @@ extension RemoteSiteAgent {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         try Data(text.utf8).write(to: URL(fileURLWithPath: plan), options: .atomic)
         if order.files?.isEmpty != false { return }
-        note("evenkeel: order \(order.serial): copying its files to the nodes")
+        note("evenkeel: copying the files for order \(order.serial) to the nodes")
         if let failure = try await program.run(["stage", plan, "--quiet"] + program.clusterOptions).failure {
             throw WorkOrderRejectedError(LocalizableMessage(failure), isTemporary: true)
         }
@@ -91,14 +91,13 @@ extension RemoteSiteAgent {
             return try source.restored(with: names)
         }
         throw WorkOrderRejectedError(
-            "the plan is based on an anonymized snapshot that this agent did not send: plan from a snapshot in this "
-                + "site's reports (request one with an `--action check` order)"
+            "the plan uses an anonymized cluster snapshot that did not come from this agent. Request a new snapshot "
+                + "with `evenkeel order make --action check`, then plan again from it"
         )
     }
 
-    private static func source(of text: String, _ name: String) throws(WorkOrderRejectedError) -> ParsedPlanWithRawJSON
-    {
-        do { return try ParsedPlanWithRawJSON(text: text, named: "its plan") } catch {
+    private static func source(of text: String) throws(WorkOrderRejectedError) -> ParsedPlanWithRawJSON {
+        do { return try ParsedPlanWithRawJSON(text: text, named: "the order's plan") } catch {
             throw WorkOrderRejectedError("\(error)")
         }
     }
@@ -148,7 +147,7 @@ extension RemoteSiteAgent {
         _ record: inout PersistedAgentState
     ) async throws -> EvenkeelSubprocessRunner.CommandResult {
         guard let incidentNote = work.order.incidentNote, let id = IncidentID(incidentNote.incident) else {
-            return refuse("the order does not specify an incident")
+            return refuse("the order's incident note was not added, because it has no valid incident ID")
         }
         record.notedIncidents = (record.notedIncidents ?? []) + [id.time.start]
         let author = "--author=\((work.approval?.approvers ?? []).joined(separator: ", "))"

@@ -15,7 +15,7 @@ extension RemoteSiteAgent {
         let zone = settings.timeZone ?? .current
         let name = String(LocalTimeFormatter(zone).text(instant).prefix("2026-11".count))
         guard let period = ReportPeriod(month: name, zone: zone) else {
-            throw UserError("\(name): is not a valid month")
+            throw UserError("invalid month \(name)")
         }
         return period
     }

@@ -37,7 +37,9 @@ extension RemoteSiteAgent {
             record.lastReportDigests = nil
             try await takeSnapshot(of: status, for: record.reportNumber + 1, to: outbox, &record)
         } else if !cluster.hasSnapshots, record.needsSnapshot == true {
-            report.notes = ["snapshots are only supported on Kubernetes: create plans at the site"]
+            report.notes = [
+                "this cluster does not run Kubernetes, so the agent cannot export its state for remote planning; run `evenkeel plan` at the site"
+            ]
             record.needsSnapshot = nil
         }
         (report.failures, report.findings) = (record.failures ?? [], record.findings)
@@ -63,7 +65,12 @@ extension RemoteSiteAgent {
         let isNew = try GeneratedKey.createIfMissing(file)
         guard let key = GeneratedKey(file: file) else {
             // An unsigned report tells the desk more than none, and the desk notices if it has pinned a key.
-            note("evenkeel: cannot sign the report with \(file): restore this file, or set `orders.key`")
+            note(
+                """
+                evenkeel: cannot sign the report, because the key \(file) cannot be read: restore the file, or set \
+                `orders.key`
+                """
+            )
             return text
         }
         let signed = try key.signing(text, as: .report)
@@ -166,7 +173,9 @@ extension RemoteSiteAgent {
         )
         run.nodesCordoned = status.nodes.count(where: \.cordoned)
         (run.stoppedBy, run.maintenance) = (status.stoppedBy, status.terms?.maintenance)
-        if pause?.run == status.run, run.stoppedBy != nil { (run.stoppedBy, run.reason) = (.person, "it was paused") }
+        if pause?.run == status.run, run.stoppedBy != nil {
+            (run.stoppedBy, run.reason) = (.person, "the run was paused")
+        }
         return run
     }
 

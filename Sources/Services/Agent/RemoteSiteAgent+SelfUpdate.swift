@@ -25,7 +25,7 @@ extension RemoteSiteAgent {
     }
 
     static let missingProgramError = WorkOrderRejectedError(
-        "does not include the new binary: deliver the order in a bundle",
+        "the order was delivered without the new binary: deliver it as a bundle that includes the binary",
         isTemporary: true
     )
 
@@ -52,10 +52,10 @@ extension RemoteSiteAgent {
             record = try PersistedAgentState.read(from: recordFile)
             if let failure = trial?.failure { throw UserError("the new binary failed: \(failure)") }
             guard release != nil, trial != nil, record.reportNumber > before else {
-                throw UserError("the new binary did not report within \(limit.components.seconds) s")
+                throw UserError("the new binary did not write a status report within \(limit.components.seconds) s")
             }
         } catch let error where !(error is CancellationError) {
-            throw UserError("\(error): keeping the old binary")
+            throw UserError("\(error); keeping the old binary")
         }
         try updates.select(file.sha256)
         note("evenkeel: switched to the new binary")

@@ -33,8 +33,11 @@ extension RemoteSiteAgent {
             guard staged.progress.state == .ready else { continue }
             let reason: LocalizableMessage =
                 staged.isSignalRecent(now: time.now, silentAfter: settings.silentAfter)
-                ? "it is waiting for the next window"
-                : "the site's permission to start is stale: rerun `evenkeel order deliver`"
+                ? "ready to start in the next maintenance window"
+                : """
+                the site cannot start, because its go-ahead has expired; send a new one with `evenkeel order \
+                deliver`
+                """
             record.stagedOrders[index].set(.ready, staged.isReleased ? [reason] : [])
         }
     }
@@ -82,7 +85,7 @@ extension RemoteSiteAgent {
                 record.stagedOrders[index].isPrepared = step != .check
                 record.stagedOrders[index].set(.ready)
                 note(
-                    "evenkeel: \(verified.incoming.name): \(document.plan.hasWork ? "its plan has no obstacles" : "nothing to do here")"
+                    "evenkeel: \(verified.incoming.name): \(document.plan.hasWork ? "the plan has no obstacles" : "nothing to do at this site")"
                 )
                 return document
             }
@@ -90,7 +93,7 @@ extension RemoteSiteAgent {
             try Task.checkCancellation()
             obstacles = [(error as? WorkOrderRejectedError)?.message ?? LocalizableMessage("\(error)" as String)]
         }
-        for obstacle in obstacles { note("evenkeel: \(verified.incoming.name): blocked: \(obstacle)") }
+        for obstacle in obstacles { note("evenkeel: \(verified.incoming.name) is blocked: \(obstacle)") }
         let more = obstacles.count - Self.maxReportedObstacles
         if more > 0 { obstacles = obstacles.dropLast(more) + ["and \(more) more"] }
         record.stagedOrders[index].block(by: obstacles, afterCheckOf: uptime() - start)
@@ -127,7 +130,7 @@ extension RemoteSiteAgent {
         tested: PreferredVersions?,
         _ record: PersistedAgentState
     ) async throws -> (PlanFileContent, ChangesByKind) {
-        guard var work = verified.order.staged else { throw WorkOrderRejectedError("contains no plan") }
+        guard var work = verified.order.staged else { throw WorkOrderRejectedError("the order contains no plan") }
         try verified.order.validate(validationContext(record))
         try requirePermissions(for: verified.order)
         if let last = try await status(), !last.hasEnded {

@@ -78,12 +78,12 @@ extension StagedOrderRecord {
             status.hasEnded && !left.isEmpty ? left.prefix(Self.maxUnfinishedNodes).map(\.0) : nil
         switch status.state {
         case .running: set(.running)
-        case .paused, .stopping: set(.paused, [status.reason ?? "it was paused"])
+        case .paused, .stopping: set(.paused, [status.reason ?? "the run was paused"])
         case .finished where left.isEmpty, .aborted where left.isEmpty && !finishedOtherwise.isEmpty:
             set(.done)
             progress.changes = status.testedChanges
         case .finished: set(.failed, left.prefix(RemoteSiteAgent.maxReportedObstacles).map { "\($0): \($1)" })
-        case .aborted: set(.failed, ["its run was aborted"])
+        case .aborted: set(.failed, ["the run was aborted"])
         default: set(.failed, [status.reason ?? "the run stopped"])
         }
     }

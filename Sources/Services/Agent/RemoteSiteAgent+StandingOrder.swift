@@ -21,7 +21,7 @@ extension RemoteSiteAgent {
     /// - Throws: ``WorkOrderRejectedError`` if this agent cannot execute it.
     func savePendingStandingOrder(_ verified: VerifiedWorkOrder) throws {
         guard let standing = verified.order.standing else {
-            throw WorkOrderRejectedError("contains no maintenance entries")
+            throw WorkOrderRejectedError("the order contains no maintenance entries")
         }
         do {
             _ = try schedule(standing, order: verified.order.serial)
@@ -76,13 +76,16 @@ extension RemoteSiteAgent {
         let siteSettings = try maintenance.settings()
         if !siteSettings.windows.isEmpty, let entry = entries.first(where: { !$0.windows.isEmpty }) {
             throw WorkOrderRejectedError(
-                "sets windows for \(entry.name), but this site defines its own: remove the windows from the order"
+                """
+                the order sets maintenance windows for `\(entry.name)`, but this site defines its own: remove the \
+                windows from the order
+                """
             )
         }
         for index in entries.indices where entries[index].maxOut == nil && siteSettings.policy.maxOut == nil {
             entries[index].maxOut = standing.defaults.maxOut
         }
-        return try siteSettings.schedule(entries, of: "its config", order: order, from: time.now)
+        return try siteSettings.schedule(entries, of: "the order's config", order: order, from: time.now)
     }
 
     /// Returns the scheduled maintenances from the current signed instruction. Empty if the instruction has expired or
@@ -95,8 +98,8 @@ extension RemoteSiteAgent {
         let signers = try await signers(of: text)
         if signers.count < settings.requiredSignatures {
             throw WorkOrderRejectedError(
-                "only \(signers.count) of \(settings.requiredSignatures) required signers of standing order "
-                    + "\(order.serial) are still allowed to sign: send a new standing order"
+                "only \(signers.count) of the \(settings.requiredSignatures) required signatures on standing order "
+                    + "\(order.serial) can still be verified. Send a new standing order, signed by authorized signers"
             )
         }
         return try schedule(standing, order: order.serial).map { entry in
@@ -118,7 +121,9 @@ extension RemoteSiteAgent {
                 throw UserError(problem.description)
             }
             if cannotFetchOrders, entries.contains(where: { $0.schedule.closingTime(after: time.now) != nil }) {
-                throw UserError("orders cannot be fetched, and one of them might revoke the standing order")
+                throw UserError(
+                    "the agent cannot fetch new orders, so it does not know whether the standing order for this maintenance has been revoked"
+                )
             }
             return entries
         }

@@ -56,7 +56,7 @@ extension RemoteSiteAgent {
 
     private func nextResult<Value>(_ group: inout ThrowingTaskGroup<Value, any Error>) async throws -> Value? {
         do { return try await group.next() } catch  where Task.isCancelled {
-            note("evenkeel: halting the run safely; the agent will then exit, and resume the run when it restarts")
+            note("evenkeel: halting the run safely before exiting; the run will resume when the agent restarts")
             throw error
         }
     }
@@ -103,9 +103,14 @@ extension RemoteSiteAgent {
                     if try await skipNodes(of: order, &record) == nil { applied.insert(digest) }
                     continue
                 }
-                note("evenkeel: order \(order.serial) stops the \(order.action == .revoke ? "standing order" : "run")")
+                note(
+                    """
+                    evenkeel: order \(order.serial) is stopping the \
+                    \(order.action == .revoke ? "standing order" : "run")
+                    """
+                )
                 if try await stopWork(by: order, &record) { applied.insert(digest) }
-            } catch { note("evenkeel: order \(order.serial): \(error); retrying") }
+            } catch { note("evenkeel: could not apply order \(order.serial): \(error); retrying") }
         }
     }
 
@@ -147,7 +152,10 @@ extension RemoteSiteAgent {
         // scheduler.
         try MaintenanceStateFiles(in: program.stateFolder).requestPause(by: requester)
         result.failure =
-            "no run was in progress, so only the open window, if any, is skipped; to end the standing order, revoke it"
+            """
+            there was no run to pause. The current maintenance window, if any, is skipped, but later windows will \
+            still be used; send a `revoke` order to stop scheduled maintenance
+            """
         return result
     }
 }

@@ -27,7 +27,7 @@ extension RemoteSiteAgent {
             if status.state == .running { _ = try await pause(by: order, waits: true) }
             return try await scheduler.execute(RunJob(.abort, approvedBy: work.approval))
         case _ where isPausedByPeople:
-            return refuse("\(status.run) was paused at the site, so it can only be resumed at the site")
+            return refuse("\(status.run) was paused locally at the site, so it must be resumed there")
         case .undo:
             for node in order.nodes ?? [] {
                 let result = try await scheduler.execute(RunJob(.undo(node: node), approvedBy: work.approval))
@@ -61,7 +61,7 @@ extension RemoteSiteAgent {
     /// Tells the last run to continue without the order's nodes. Safe to repeat. Returns why that has failed.
     func skipNodes(of order: WorkOrder, _ record: inout PersistedAgentState) async throws -> String? {
         for node in order.nodes ?? [] {
-            guard let status = try await status() else { return "no run is recorded" }
+            guard let status = try await status() else { return "this site has no recorded run" }
             if !status.skippedNodes.contains(where: { $0.node == node }),
                 let failure = try await program.run(["skip"] + program.stateOptions + ["--", node]).failure
             {
@@ -91,7 +91,8 @@ extension RemoteSiteAgent {
         }
         // A stop for a group of sites, or for a staged order that waits, also reaches sites without a run.
         let needsNoRun = order.isForGroup != nil || target != nil || record.stagedOrders.contains(where: \.isOpen)
-        return needsNoRun && !order.action.needsNodes ? nil : refuse("this order does not apply to any unfinished run")
+        return needsNoRun && !order.action.needsNodes
+            ? nil : refuse("the order was not carried out, because this site has no unfinished run that it applies to")
     }
 
     func refuse(_ reason: String) -> CommandResult {

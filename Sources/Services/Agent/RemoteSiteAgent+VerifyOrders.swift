@@ -14,7 +14,7 @@ struct VerifiedWorkOrder {
 
     /// A one-line description of the signed order, for the log.
     var summary: String {
-        "\(incoming.name): order \(order.serial), \(order.action.rawValue), signed by \(signers.joined(separator: ", "))"
+        "\(incoming.name): order \(order.serial) (action: \(order.action.rawValue)), signed by \(signers.joined(separator: ", "))"
     }
 
     /// Instructions are sorted by serial number. With equal numbers, `pause`, `abort` and `revoke` come last, so that
@@ -83,13 +83,15 @@ extension RemoteSiteAgent {
         _ record: inout PersistedAgentState
     ) {
         let reason = tooFewSignatures(signers.count, hint: WorkOrderSignatures.patternSignerHint(about: signers))
-        note("evenkeel: \(file.name): waiting: \(reason)")
+        note("evenkeel: \(file.name) is on hold: \(reason)")
         record.unsigned?.append(RemoteSiteReport.WorkOrderFailure(order: file.name, reason: reason))
     }
 
     private func tooFewSignatures(_ count: Int, hint: LocalizableMessage) -> LocalizableMessage {
         let mistake = WorkOrderSignatures.mistakeHint(inAllowed: settings.signersFile)
-        return "it has \(count) of \(settings.requiredSignatures) required signatures\(hint)\(mistake)"
+        return """
+            the order has too few valid signatures (\(count) of \(settings.requiredSignatures) required)\(hint)\(mistake)
+            """
     }
 
     /// Logs and reports that an order (a signed instruction for the agent) was rejected. The agent checks the order
@@ -99,7 +101,7 @@ extension RemoteSiteAgent {
         _ rejection: WorkOrderRejectedError,
         _ record: inout PersistedAgentState
     ) {
-        note("evenkeel: \(file.name): refused: \(rejection)")
+        note("evenkeel: refused \(file.name): \(rejection)")
         record.addFailure(file.name, rejection.message)
         if !rejection.isTemporary { record.rejectedDigests.insert(Self.digest(file)) }
     }

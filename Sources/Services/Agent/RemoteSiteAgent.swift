@@ -156,8 +156,8 @@ package struct RemoteSiteAgent: Sendable {
         record.serial = orders.map(\.order.serial).max() ?? 0
         (record.lastStartSerial, record.cancelledSerial, record.isNew) = (record.serial + 1, record.serial, nil)
         let rejection = WorkOrderRejectedError(
-            "predates this agent and may already have been executed: recreate the order with `--serial "
-                + "\(record.serial + 1)`"
+            "the order was issued before this agent first started, so it may already have run. To run it anyway, "
+                + "create the order again with `--serial \(record.serial + 1)`"
         )
         func revokes(_ verified: VerifiedWorkOrder) -> Bool {
             verified.order.action == .revoke && standingSerial.map { verified.order.serial >= $0 } == true
@@ -180,7 +180,9 @@ package struct RemoteSiteAgent: Sendable {
             return [.run, .resume].contains(verified.order.action) && verified.order.serial <= last.serial && isTarget
         }
         let rejection = WorkOrderRejectedError(
-            "order \(last.serial) stopped this order before it started: recreate this order if it should still run"
+            """
+            it was canceled by order \(last.serial) before it could start. To run it, create it again
+            """
         )
         for verified in orders where isStopped(verified) { reject(verified.incoming, rejection, &record) }
         orders.removeAll(where: isStopped)

@@ -110,10 +110,16 @@ struct StagedOrderRecord: Codable {
     /// Why the site cannot trust its signal or its own clock. It starts nothing then.
     func doubt(now: Instant) -> LocalizableMessage? {
         if let damagedSignal {
-            return "\(damagedSignal) is corrupt or not signed by the desk: rerun `evenkeel order deliver`"
+            return """
+                the signal file \(damagedSignal), which tells this site when to start, is corrupt or was not signed \
+                by the desk that issued the order; rerun `evenkeel order deliver`
+                """
         }
         guard let deskTime = progress.deskTime, now + WorkOrder.clockTolerance < deskTime else { return nil }
-        return "the site's clock is behind the desk's clock: correct whichever is wrong"
+        return """
+            the site's clock is behind the clock of the desk (the machine that issued the order); synchronize both \
+            clocks
+            """
     }
 
     /// The versions of ``StageSignal/tested``. An order that holds what is untested leaves newer updates for the next.
@@ -127,7 +133,12 @@ struct StagedOrderRecord: Codable {
         guard untested == .hold, let texts = signal?.tested.map(changes.subtracting)?.untestedTexts,
             !texts.isEmpty
         else { return [] }
-        return texts + ["to proceed without that test, recreate the order with `untested: allow`"]
+        return texts + [
+            """
+            to apply untested changes anyway, set `untested: allow` in the order file and run `evenkeel order make` \
+            again
+            """
+        ]
     }
 
     /// Another site may have failed since an old signal, and the file that says so may be lost. The desk must also have
@@ -187,7 +198,7 @@ struct StagedOrderRecord: Codable {
         // A pod that is missing at only one check is usually being replaced.
         let lost = losses.down.union(losses.degraded.intersection(lastDegraded)).sorted()
         lastDegraded = losses.degraded
-        progress.reasons = lost.prefix(5).map { "\($0) was healthy before the order, but no longer is" }
+        progress.reasons = lost.prefix(5).map { "\($0) was healthy before the order started, but is now unhealthy" }
         let measured = min(passed, Int((interval * 3).components.seconds))
         let continued = .seconds(passed) <= silentAfter ? progress.healthySeconds.map { $0 + measured } : nil
         progress.healthySeconds = lost.isEmpty ? continued ?? 0 : nil
@@ -198,13 +209,21 @@ struct StagedOrderRecord: Codable {
     /// - Parameter newest: when the newest order was made that the site has received, also for a dry run.
     fileprivate mutating func update(stop: WorkOrder.Action?, newest: Instant?, now: Instant) {
         if stop == .abort {
-            set(.cancelled, ["the order was aborted or predates this agent: recreate the order"])
+            set(
+                .cancelled,
+                [
+                    """
+                    the site will not run this order, because it was aborted or is older than the site's agent; to run the \
+                    maintenance, create and deliver a new order
+                    """
+                ]
+            )
         } else if isReplaced == true || madeAt < newest ?? madeAt {
-            set(.cancelled, ["a newer order superseded it"])
+            set(.cancelled, ["the order was superseded by a newer one"])
         } else if stop == .pause {
-            set(.paused, ["paused by another order: send `resume` or `abort`"])
+            set(.paused, ["a `pause` order is in effect: send a `resume` or `abort` order"])
         } else if now >= notAfter {
-            set(.cancelled, ["expired at \(notAfter)"])
+            set(.cancelled, ["the order expired at \(notAfter)"])
         } else if let doubt = doubt(now: now) {
             set(.blocked, [doubt])
         } else if progress.state == .paused {

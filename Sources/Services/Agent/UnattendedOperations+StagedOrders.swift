@@ -102,7 +102,8 @@ extension UnattendedOperations {
         return try baseline.filter { $0.node.map(isRequired) != false }.compactMap { observation in
             switch answers[observation] {
             case .fails: "\(observation.title)"
-            case .noData(let reason): throw UserError("\(observation.title) has no result yet: \(reason)")
+            case .noData(let reason):
+                throw UserError("\(observation.title) has not been verified yet, because \(reason)")
             case .works, nil: nil
             }
         }

@@ -16,7 +16,12 @@ package struct DeskFolder {
         let lock = try StateFolderLock(in: path, for: .desk)
         try GeneratedKey.createIfMissing(keyFile)
         guard let key = key() else {
-            throw UserError("cannot read \(keyFile): restore the file, or delete it and recreate the open orders")
+            throw UserError(
+                """
+                cannot read the desk's signing key \(keyFile). Restore it from a backup, or delete it and run \
+                `evenkeel order make` again for each unfinished order
+                """
+            )
         }
         _ = consume lock
         return key.publicKey
@@ -37,7 +42,12 @@ package struct DeskFolder {
             return try JSONDecoder().decode(DeskRecord.self, from: json)
         } catch {
             DebugLog.dropped(error)
-            throw UserError("cannot read \(recordFile): restore the file, or delete it and redeliver each stop order")
+            throw UserError(
+                """
+                cannot read \(recordFile): restore the file, or delete it and redeliver every `pause`, `abort` and \
+                `revoke` order
+                """
+            )
         }
     }
 

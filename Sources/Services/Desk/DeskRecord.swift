@@ -95,7 +95,10 @@ struct DeskRecord: Codable {
             // A time that is in the future now has come from a wrong clock at the desk.
             if let last = self[site].lastReportAt, status.lastReportAt < last, last <= now + WorkOrder.clockTolerance {
                 status.add(
-                    doubt: "the report from \(last) was replaced by an older one: fetch the site's reports again"
+                    doubt: """
+                        the site's latest report is older than the report dated \(last) that was seen earlier: fetch \
+                        the site's reports again
+                        """
                 )
             } else if !status.lastReport.isFromFuture(now: now) {
                 self[site].lastReportAt = status.lastReportAt

@@ -20,7 +20,10 @@ extension MonthlySiteReport {
         let path = "\(try RemoteSiteReportFolder.subfolder(of: site, in: folder))/\(Self.fileName(of: month))"
         guard let data = RemoteSiteReportFolder.contents(of: path, limit: Self.maxBytes) else {
             throw UserError(
-                "has sent no report for \(month); the site needs `orders.sendReports: true` and data for that month"
+                """
+                no report received for \(month); a site sends a monthly report only if `orders.sendReports` is true \
+                and there is data for that month
+                """
             )
         }
         let text = try SignedDocument(fileContents: data)
@@ -29,10 +32,15 @@ extension MonthlySiteReport {
         }
         do { self = try StoredSiteReports.month(in: text) } catch {
             DebugLog.dropped(error)
-            throw UserError("\(path) is not a complete Evenkeel order or report: fetch it again")
+            throw UserError("\(path) is truncated or is not an Evenkeel report; fetch the file again")
         }
         guard self.site == site, self.month == month else {
-            throw UserError("\(path) is the report from \(self.site) for \(self.month): fetch the correct file")
+            throw UserError(
+                """
+                \(path) contains the report for a different site or month (\(self.site), \(self.month)): fetch the \
+                correct file
+                """
+            )
         }
     }
 
@@ -57,7 +65,12 @@ extension MonthlySiteReport {
         guard let sent = renderedEvidence.pages[language.rawValue],
             let page = RenderedPageReader.evidencePage(sent, of: figures, in: language)
         else {
-            throw UserError("\(Self.fileName(of: month)) contains pages that Evenkeel did not generate: fetch it again")
+            throw UserError(
+                """
+                the report \(Self.fileName(of: month)) is damaged or was modified after Evenkeel generated it; get a \
+                new copy from the site
+                """
+            )
         }
         return page
     }

@@ -32,7 +32,7 @@ package struct OrderDelivery {
             let (digest, status) = (file.digest(at: site.name), statuses[site.name])
             var refusal = await refusal(at: site)
             if !isStop, record[site].delivered["\(site.serial)"] ?? digest != digest {
-                refusal = refusal ?? "another order has the same serial number: recreate this order"
+                refusal = refusal ?? "its serial number is already in use. Create the order again to get a new number"
             }
             let receipt = OrderReceipt(file, at: site, status, refusal: refusal)
             receipts.append(receipt)
@@ -55,12 +55,18 @@ package struct OrderDelivery {
         if let sites = order.sites { return sites }
         let names = all.filter { $0.identity == order.cluster }.map(\.site)
         guard let name = names.first else {
-            throw UserError("no site has reported cluster \(order.cluster): pass that site's reports with --reports")
+            throw UserError(
+                """
+                no report was found for cluster \(order.cluster); point --reports at the directory that holds its \
+                site's reports
+                """
+            )
         }
         guard names.count == 1 else {
             throw UserError(
-                "\(file.path) specifies no site, and \(names.joined(separator: ", ")) share the cluster ID "
-                    + "\(order.cluster): recreate the order with the --reports of one site"
+                "\(file.path) does not specify a site, and several sites (\(names.joined(separator: ", "))) share the "
+                    + "cluster ID \(order.cluster): recreate the order with --reports pointing to the intended site's "
+                    + "reports"
             )
         }
         return [OrderRecipient(name: name, cluster: order.cluster, serial: order.serial)]
@@ -79,7 +85,7 @@ package struct OrderDelivery {
         let (sites, deskKey) = (file.order.sites ?? [], file.order.staged?.deskKey)
         if let deskKey, desk.key()?.publicKey != deskKey {
             throw UserError(
-                "\(desk.path) does not contain this order's desk key: set --state-dir to the directory that `order make` used"
+                "this order was created with a signing key that is not in \(desk.path); use the same --state-dir as for `order make`"
             )
         }
         let lock = begin(all)

@@ -8,7 +8,10 @@ extension RemoteSiteReport {
     /// An agent that reports no rules takes nothing but a `renew` for its site alone.
     package func refusalOfOlderAgent(_ order: WorkOrder) -> LocalizableMessage? {
         guard rules == nil, order.apiVersion != "evenkeel/v1" || order.action != .renew else { return nil }
-        return "the site's agent is too old for this order: first send a separate order with --action renew"
+        return """
+            the site's agent is too old for this order. Upgrade the agent first by sending a separate order with \
+            `--action renew`
+            """
     }
 
     /// Returns why the site of this report would refuse an order. Nil if the report shows no reason.
@@ -18,7 +21,9 @@ extension RemoteSiteReport {
     ///   - keys: the fingerprints of the keys whose signatures match the order's text.
     func refusal(of order: WorkOrder, signedWith keys: Set<String>, now: Instant) -> LocalizableMessage? {
         if let refusal = refusalOfOlderAgent(order) { return refusal }
-        if keys.isEmpty { return "no signature matches the order's content: recreate and sign the order" }
+        if keys.isEmpty {
+            return "none of the order's signatures matches its content. Recreate the order and sign it again"
+        }
         if let rules, rules.signerCount(of: keys) < rules.approvals {
             return
                 "the order has only \(rules.signerCount(of: keys)) of \(rules.approvals) required signatures from the site's allowed signers"

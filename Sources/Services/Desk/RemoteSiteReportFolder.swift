@@ -59,7 +59,7 @@ package struct RemoteSiteReportFolder {
     /// A site chooses its own name, so the name must not lead out of `folder`.
     package static func subfolder(of site: String, in folder: String) throws -> String {
         if site.contains("/") || ["", ".", ".."].contains(site) {
-            throw UserError("site name \(site) is not a valid directory name: change `orders.site` at the site")
+            throw UserError("site name `\(site)` is not a valid directory name: change `orders.site` at the site")
         }
         return "\(folder)/\(site)"
     }

@@ -11,17 +11,17 @@ extension RemoteSiteStatus {
     mutating func addStandingOrder(of report: RemoteSiteReport, now: Instant) {
         if let revocation = report.revocation {
             notes.append(
-                "its standing order \(revocation.standingOrderSerial) was revoked by order \(revocation.revokeOrderSerial)"
+                "standing order \(revocation.standingOrderSerial) was revoked by order \(revocation.revokeOrderSerial)"
             )
         }
         guard let standing = report.standingOrderSerial else { return }
         guard let until = report.standingOrderExpiry else {
-            return notes.append("it is maintained under standing order \(standing)")
+            return notes.append("standing order \(standing) is in effect")
         }
         notes.append(
             until <= now
-                ? "its standing order \(standing) expired at \(until)"
-                : "it is maintained under standing order \(standing) until \(until)"
+                ? "standing order \(standing) expired at \(until)"
+                : "standing order \(standing) is in effect until \(until)"
         )
     }
 
@@ -31,7 +31,8 @@ extension RemoteSiteStatus {
         for entry in maintenance.entries {
             addLastWindow(of: entry, run: report.run)
             guard let reason = entry.blockedReason else { continue }
-            let text: LocalizableMessage = "\(entry.name): its window is open, but \(reason)"
+            let text: LocalizableMessage =
+                "\(entry.name) cannot proceed, although its maintenance window is open. Reason: \(reason)"
             if entry.isPaused || report.run?.state == .running { waiting.append(text) } else { problems.append(text) }
         }
         // Do not list the same problem twice. A fetch error or an unreachable cluster is already in the list of
@@ -39,10 +40,10 @@ extension RemoteSiteStatus {
         if let failure = maintenance.failure, report.fetchError == nil, report.clusterError == nil,
             !maintenance.entries.contains(where: { $0.blockedReason == failure })
         {
-            problems.append("its maintenance cannot start: \(failure)")
+            problems.append("scheduled maintenance cannot start: \(failure)")
         }
         if maintenance.undeliveredNotices > 0 {
-            problems.append("pending hook notifications: \(maintenance.undeliveredNotices)")
+            problems.append("the agent has undelivered hook notifications (\(maintenance.undeliveredNotices) pending)")
         }
     }
 
@@ -56,7 +57,10 @@ extension RemoteSiteStatus {
         let result = MaintenanceWindowOutcome.CompletionStatus(rawValue: outcome)
         let success: LocalizableMessage = entry.lastSuccess.map { "\($0)" } ?? "never"
         let text: LocalizableMessage =
-            "\(entry.name): last window: \(result?.text ?? LocalizableMessage(outcome)); last success: \(success)"
+            """
+            scheduled maintenance \(entry.name) (last result: \(result?.text ?? LocalizableMessage(outcome)); last \
+            success: \(success))
+            """
         guard result?.needsAttention ?? true else { return notes.append(text) }
         let willContinue = run?.maintenance == entry.name && (run?.stoppedBy == .window || run?.state == .running)
         if result == .partlyDone, willContinue, entry.windowsWithoutProgress < Self.maxWindowsWithoutProgress {

@@ -30,17 +30,22 @@ extension RemoteSiteStatus {
         let missed = objectives.filter { $0.met == false }.map { ($0.availability, $0.target) }
         for (availability, target) in missed.isEmpty ? recent : missed {
             let (actual, target) = (ReportNumberFormatter.percent(availability), ReportNumberFormatter.percent(target))
-            problems.append("workload availability was \(actual), below the objective of \(target)")
+            problems.append("workload availability was \(actual), below the SLO of \(target)")
         }
         let unknown = objectives.filter { $0.met == nil }
         if facts == nil, !unknown.isEmpty {
-            problems.append("an objective has no data: renew the agent, or run `evenkeel watch` at the site")
+            problems.append(
+                """
+                one of the site's SLOs has no availability data; upgrade the agent to a version that records it, or \
+                run `evenkeel watch` at the site to record it
+                """
+            )
         } else if facts?.isMeasuring == false, !objectives.isEmpty {
-            problems.append("its objectives are not being measured: run the agent as a service, without --once")
+            problems.append("SLOs are not being measured; run the agent as a service, without --once")
         } else if unknown.contains(where: { !$0.hasData }) {
-            problems.append("an objective has no data: check that its workloads exist")
+            problems.append("an SLO has no data; check that the workloads it covers exist")
         } else if !unknown.isEmpty {
-            waiting.append("objectives have too little data so far to evaluate this month")
+            waiting.append("not enough data yet to evaluate this month's SLOs")
         }
     }
 }

@@ -76,13 +76,16 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
             }
         }
         waiting = (last.unsigned ?? []).map { "\($0.order): \($0.reason)" }
-        problems = isSilent ? ["it has stopped reporting"] : []
+        problems = isSilent ? ["the agent has stopped reporting"] : []
         if last.isFromFuture(now: now) {
             problems.append(
-                "the site's clock is ahead by at least \(DurationFormatter.text(last.at.since(now))): correct the clock"
+                """
+                the site's clock is ahead by at least \(DurationFormatter.text(last.at.since(now))); synchronize it \
+                with NTP
+                """
             )
         }
-        if let fetchError = last.fetchError { problems.append("it cannot fetch orders: \(fetchError)") }
+        if let fetchError = last.fetchError { problems.append("the agent cannot fetch orders: \(fetchError)") }
         if let clusterError = last.clusterError {
             problems.append("the agent cannot reach the cluster: \(clusterError)")
         }
@@ -111,11 +114,11 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         }
         // A stopped run resumes automatically only if a scheduled maintenance has started it.
         if run.maintenance != nil, run.stoppedBy == .window {
-            waiting.append("\(run.run) is waiting for its next window")
+            waiting.append("\(run.run) will resume in the next maintenance window")
         } else if run.maintenance != nil, run.stoppedBy == .service {
-            waiting.append("\(run.run) is waiting for the agent to resume it")
+            waiting.append("\(run.run) will be resumed by the agent")
         } else if run.state == .paused {
-            problems.append("\(run.run) needs attention: \(run.reason ?? "it was paused")")
+            problems.append("\(run.run) is paused (\(run.reason ?? "no reason was reported"))")
         } else if [.halted, .crashed].contains(run.state) {
             problems.append(run.reason ?? "the run stopped")
         }
@@ -128,9 +131,9 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
         let days = Int((Double(end.since(now).components.seconds) / 86_400).rounded(.down))
         certificateDaysLeft = days
         if days < 0 {
-            problems.append("its client certificate has expired: renew it")
+            problems.append("the agent's client certificate has expired and must be renewed")
         } else if days < Self.certificateWarningDays {
-            problems.append("its client certificate expires in \(days, "day"): renew it")
+            problems.append("the agent's client certificate expires in \(days, "day"); renew it before then")
         }
     }
 
@@ -165,7 +168,7 @@ package struct RemoteSiteStatus: Hashable, Sendable, Encodable {
     package var nextWindow: SiteWindow? { lastReport.nextWindow }
 
     static func damagedText(_ path: String) -> LocalizableMessage {
-        "\(path) is corrupt or not a report from this site: fetch it again"
+        "\(path) is corrupt or is not a report from this site; fetch the file again"
     }
 
     mutating func add(doubt: LocalizableMessage) {

@@ -71,13 +71,19 @@ package struct SiteKeys {
     func refusal(of text: SignedDocument, at path: String, site: String) async -> String {
         let problem = "\(path) is not signed by \(site)"
         guard signers == nil, let pin = pins[site] else {
-            return "\(problem): set `orders.key` at the site, and list its public key under the site's name"
+            return """
+                \(problem): set `orders.key` at the site, and add the public key to the signers file under the site's \
+                name
+                """
         }
-        let found = await WorkOrderSignatures.key(signingReport: text).map { "the key \($0)" } ?? "no valid signature"
+        let found =
+            await WorkOrderSignatures.key(signingReport: text).map { "a signature from key \($0)" }
+            ?? "no valid signature"
         let folder = NSString(string: NSString(string: path).deletingLastPathComponent).deletingLastPathComponent
         let command = ["evenkeel", "sites", folder.isEmpty ? "." : folder, "--accept-key", site]
-        return "\(problem): the file has \(found), but the desk pinned \(pin.key). Fetch the file again; if the site "
-            + "confirms the key change, run `\(command.map(ShellCommandFormatter.quoted).joined(separator: " "))`"
+        return
+            "\(problem). The file has \(found), but the trusted key for this site is \(pin.key). Fetch the file "
+            + "again; if the site confirms a key change, run `\(command.map(ShellCommandFormatter.quoted).joined(separator: " "))`"
     }
 
     /// Stores the changed pins, and keeps those that another process has stored since.
@@ -107,7 +113,10 @@ package struct SiteKeys {
         } catch {
             DebugLog.dropped(error)
             throw UserError(
-                "cannot read \(file): restore the file, or delete it to pin the keys of the current reports"
+                """
+                cannot read the trusted site keys in \(file). Restore the file from a backup. If you delete it \
+                instead, Evenkeel will trust whichever keys signed the current reports
+                """
             )
         }
     }

@@ -68,7 +68,7 @@ package struct StageDecision {
         let site = sites[index]
         let mayStart = hold == nil && site.recipient.stage <= stage && site.isFreeToStart && !isDryRun
         if [nil, .ready].contains(site.progress?.state), site.isFreeToStart, !site.needsPerson, !isDryRun {
-            sites[index].state = mayStart ? "may start" : "awaiting its turn"
+            sites[index].state = mayStart ? "may start" : "waiting for its stage"
         }
         // A blocked site names these itself.
         if site.progress?.state != .blocked, !site.isPostponed, let own = site.progress?.changes, let tested {

@@ -50,7 +50,7 @@ package struct StagedSite {
             (state, reasons) = (progress.stateText, progress.reasons)
             needsPerson = progress.needsPerson || progress.state == .cancelled
             if let nodes = progress.skippedNodes, !needsPerson {
-                reasons.append("skipped by a signed order: \(nodes.joined(separator: ", "))")
+                reasons.append("nodes skipped by a signed order: \(nodes.joined(separator: ", "))")
             }
         } else if let reported = status?.refusals.first(where: { $0.order == file.fileName(at: recipient.name) }) {
             (state, reasons, needsPerson) = ("refused", [reported.reason], true)
@@ -59,23 +59,25 @@ package struct StagedSite {
         addDoubtAboutAge(hasBegun: hasBegun, now: now)
         guard !hasBegun else {
             if isDone, let count = status?.lastReport.run?.nodesCordoned, count > 0, progress?.skippedNodes != nil {
-                reasons.append("the site has \(count, "node") cordoned, which can only be uncordoned locally")
+                reasons.append("the site still has \(count, "node") cordoned; run `evenkeel uncordon` at the site")
             }
             checkHealthyTime(wait: wait)
             return
         }
 
         if isReplaced {
-            (state, reasons, needsPerson) = ("cancelled", ["a newer order superseded it"], true)
+            (state, reasons, needsPerson) = ("cancelled", ["the order was superseded by a newer one"], true)
         } else if let stop = known.stop(of: digest) {
             let advice: LocalizableMessage =
-                known.awaitsResume(of: digest) ? "it has not yet confirmed the `resume`" : "send `resume` or `abort`"
+                known.awaitsResume(of: digest)
+                ? "a `resume` order was sent, but the site has not confirmed it yet"
+                : "send a `resume` or `abort` order"
             (state, reasons, needsPerson) = (
                 stop.action == .abort ? "cancelled" : "paused",
                 doubts + [stop.action == .abort ? stop.text : "\(stop.text): \(advice)"], true
             )
         } else if let refusal {
-            (state, reasons, needsPerson) = ("refused", ["it would refuse the order: \(refusal)"], true)
+            (state, reasons, needsPerson) = ("refused", ["the site would refuse the order: \(refusal)"], true)
         } else {
             isFreeToStart = doubts.isEmpty
             if let problem = status?.nextWindow?.problem(forOrderUntil: file.order.notAfter) {
@@ -90,7 +92,7 @@ package struct StagedSite {
         guard mayHaveBegun, doubts.isEmpty, let status, hasBegun || progress?.deskTime != nil else { return }
         let recent = (.zero - WorkOrder.clockTolerance)...status.silentAfter
         if progress?.deskTime.map({ recent.contains(now.since($0)) }) == true { return }
-        doubts = ["it has not acknowledged a recent delivery"]
+        doubts = ["the site has not acknowledged the latest delivery"]
         reasons = doubts + reasons
     }
 
@@ -99,14 +101,17 @@ package struct StagedSite {
         hasPassed = healthy >= wait
         if hasPassed { return }
         reasons.append(
-            "healthy for \(DurationFormatter.text(.seconds(healthy))) of \(DurationFormatter.text(.seconds(wait)))"
+            """
+            healthy for \(DurationFormatter.text(.seconds(healthy))) of the required \
+            \(DurationFormatter.text(.seconds(wait)))
+            """
         )
     }
 
     private mutating func postpone(until end: Instant?) {
         (isFreeToStart, isPostponed, state) = (false, !mayHaveBegun, "postponed")
         if mayHaveBegun {
-            return reasons.append("the site has not yet confirmed that its permission to start is withdrawn")
+            return reasons.append("the site has not yet confirmed the postponement, so it may still start the order")
         }
         (reasons, needsPerson) = (end.map { ["postponed until \($0)"] } ?? [], false)
     }
@@ -135,5 +140,7 @@ package struct StagedSite {
 }
 
 extension DeskRecord.Stop {
-    var text: LocalizableMessage { action == .abort ? "an order aborted it" : "an order paused it" }
+    var text: LocalizableMessage {
+        action == .abort ? "an `abort` order cancelled the rollout" : "the `pause` order is still in effect"
+    }
 }

@@ -109,7 +109,11 @@ package struct LiveWaveValidator: WaveValidator {
         }
         guard let first = rest.waves.first, isLeftOut else {
             let obstacle = rest.mainBlocker(of: wave)
-            return .blocked(reason: obstacle?.problem ?? "its pods have moved since planning", fix: obstacle?.advice)
+            return .blocked(
+                reason: obstacle?.problem
+                    ?? "pods have moved since planning, so the wave's nodes can no longer be drained safely",
+                fix: obstacle?.advice
+            )
         }
         // The remaining nodes were planned again, so verify the new first wave. If that wave equals the original one,
         // the run keeps its old plan.

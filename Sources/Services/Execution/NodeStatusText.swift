@@ -30,14 +30,14 @@ package struct NodeStatusText {
         case .admitted, .draining: return draining(progress)
         case .inMaintenance: return inMaintenance(node, progress)
         case .verifying:
-            return withProcessNote("must be Ready, on the right version, and start a pod")
+            return withProcessNote("verifying readiness, version and pod startup")
         case .returning: return withProcessNote("verified; about to return to service")
         case .returned: return "waiting for workloads to recover"
         case .recovered:
             if let wave = laterWaves[node], let version = wave.version {
                 return "waiting for wave \(wave.number) (upgrade to \(version))"
             }
-            return progress.podStartCheck == .awaitsFirstPod ? "done; no pod has started there yet" : "done"
+            return progress.podStartCheck == .awaitsFirstPod ? "done; no pod has started on the node yet" : "done"
         case .skipped where !progress.isUntouched && !progress.isCordoned: return "skipped, and later uncordoned"
         case .skipped: return "skipped: \(progress.remark ?? "")"
         case .failed: return failed(progress)
@@ -47,13 +47,13 @@ package struct NodeStatusText {
     private func waiting(_ node: String) -> LocalizableMessage {
         if recorded.isSkipPermanent(node) { return "about to be skipped" }
         if recorded.currentWave?.nodes.contains(node) == true {
-            return reason ?? (isRunning ? "its wave will be verified next" : "its wave has not started")
+            return reason ?? (isRunning ? "waiting for the wave's safety check" : "waiting for its wave to start")
         }
         return "waiting for wave \(laterWaves[node]?.number ?? 0)"
     }
 
     private func draining(_ progress: NodeProgress) -> LocalizableMessage {
-        if !progress.isCordoned { return "its wave has started; about to be cordoned" }
+        if !progress.isCordoned { return "about to be cordoned" }
         let leaving = progress.leaving.values.sorted()
         guard let first = leaving.first else {
             return withProcessNote("cordoned; evicting pods as their PDBs allow")
@@ -67,28 +67,30 @@ package struct NodeStatusText {
         let steps = recorded.spec.steps[node, default: []]
         guard progress.stepsDone < steps.count else { return withProcessNote("drained") }
         let name: LocalizableMessage =
-            "step \(progress.stepsDone + 1) of \(steps.count), \u{201C}\(steps[progress.stepsDone])\u{201D}"
+            "step \(progress.stepsDone + 1) of \(steps.count) (\u{201C}\(steps[progress.stepsDone])\u{201D})"
         if let remark = progress.remark { return "stays cordoned: \(remark)" }
         if recorded.spec.drainAhead != nil, progress.awaitsFirstStep {
-            return withProcessNote("drained early; maintenance starts when another node is back")
+            return withProcessNote(
+                "drained ahead of its turn; waiting for a node under maintenance to return to service"
+            )
         }
         if progress.rebootedFrom != nil { return withProcessNote("\(name): rebooting") }
-        if isRunning { return "drained; at \(name)" }
+        if isRunning { return "drained; currently on \(name)" }
         if recorded.isBetweenSteps(node) { return "cordoned and drained; \(name) is next" }
-        return "cordoned and drained; \(name) is next, and may have started"
+        return "cordoned and drained; \(name) is next and may already have started"
     }
 
     private func failed(_ progress: NodeProgress) -> LocalizableMessage {
         if let failure = progress.failure, failure.isProvisional {
-            return withProcessNote("\(failure.reason); retrying the pod on another node")
+            return withProcessNote("\(failure.reason); checking whether the pod works on another node")
         }
         let why: LocalizableMessage = progress.failure.map { "failed while \($0.phase.text): \($0.reason)" } ?? "failed"
-        if let remark = progress.remark { return "\(why); stays cordoned: \(remark)" }
-        if progress.isRolledBack { return "\(why); rolled back and in service" }
+        if let remark = progress.remark { return "\(why). The node stays cordoned: \(remark)" }
+        if progress.isRolledBack { return "\(why); rolled back and uncordoned" }
         return progress.isCordoned ? "\(why); left cordoned for inspection" : "\(why); not cordoned by this run"
     }
 
     private func withProcessNote(_ text: LocalizableMessage) -> LocalizableMessage {
-        isRunning ? text : "\(text); no process is working on it"
+        isRunning ? text : "\(text); no Evenkeel process is running"
     }
 }

@@ -24,7 +24,7 @@ package struct RunChecks: Sendable {
             switch self {
             case .on(let check): return check
             case .off(let reason):
-                DebugLog.record("check", "\(name) is off: \(reason)")
+                DebugLog.record("check", "skipping `\(name)` because \(reason)")
                 return nil
             }
         }

@@ -93,21 +93,21 @@ extension FatalRunError: CustomStringConvertible {
     package var description: String {
         switch self {
         case .leaseHeld(let holder, let renewed):
-            let when = renewed.map { ", renewed at \($0)" } ?? ""
+            let when = renewed.map { ", whose Lease was last renewed at \($0)" } ?? ""
             return "the cluster is locked by \(holder)\(when): wait until the holder finishes or the Lease expires"
         case .takenOver(let who, let instant):
             let when = instant.map { " at \($0)" } ?? ""
-            return "this run was taken over by \(who)\(when), so the local record is out of date. Nothing was "
-                + "changed; take the run back with `evenkeel resume --from-cluster`"
+            return "this run was taken over by \(who)\(when), so the local record is out of date. Nothing was changed. "
+                + "To continue any remaining work on this host, run `evenkeel resume --from-cluster`"
         case .journalTruncated(let instant):
-            return "the local record ends before \(instant), when this run was updated in the cluster: "
-                + "journal.sqlite-wal may have been deleted or not copied, or the run resumed from a copy of this "
-                + "directory. Nothing was changed; continue with `evenkeel resume --from-cluster --state-dir "
-                + "EMPTY-FOLDER`"
+            return "the local journal is older than the run state in the cluster (updated at \(instant)): "
+                + "journal.sqlite-wal may have been lost, or the run was resumed from a copy of this directory. "
+                + "Nothing was changed; continue with `evenkeel resume --from-cluster --state-dir EMPTY-DIRECTORY`"
         case .unreadableCopy:
             return
-                "this release cannot read the run state stored in the cluster, so another machine may have continued "
-                + "this run. Nothing was changed; switch to the newest Evenkeel release used on this cluster"
+                "this Evenkeel release cannot read the run state stored in the cluster, so it cannot tell whether "
+                + "another host has continued this run. Nothing was changed; switch to the newest release used on "
+                + "this cluster"
         case .leaseLost(let holder): return LeaseWriteGuard.lossMessage(to: holder)
         }
     }

@@ -46,12 +46,12 @@ package enum RunWaitReason: Hashable, Sendable {
     package var text: LocalizableMessage {
         switch self {
         case .unsafeWave(let wave, let reason, _, _): "wave \(wave) cannot start yet: \(reason)"
-        case .gate(let name, let reason, _): "gate \u{201C}\(name)\u{201D} is closed: \(reason)"
+        case .gate(let name, let reason, _): "gate \u{201C}\(name)\u{201D} is blocking the run: \(reason)"
         case .watchLost(let reason, _): "the cluster is unreachable: \(reason)"
         case .window(let reason), .run(let reason, _): reason
         case .leaseHeld(let holder): "the cluster is locked by \(holder)"
-        case .step(let node, let reason): "the next step on \(node) is waiting: \(reason)"
-        case .node(let node, let reason, _): "\(node) is waiting: \(reason)"
+        case .step(let node, let reason): "the next step on \(node) is on hold: \(reason)"
+        case .node(let node, let reason, _): "\(node): \(reason)"
         }
     }
 

@@ -64,7 +64,7 @@ extension RunStateStoredInCluster {
             (first, .cordoned(node: node)), (min(drained, last), .drained(node: node)),
         ]
         if let steps = parts.first.flatMap({ Int($0) }), steps > 0 {
-            let report = PlaybookStepResult(name: "the steps before", outcome: .alreadyDone)
+            let report = PlaybookStepResult(name: "earlier steps", outcome: .alreadyDone)
             events.append((last, .stepFinished(node: node, step: steps - 1, report: report)))
         }
         if parts.count > 2, let index = Int(parts[1]), index >= 0, var facts = facts?.dropFirst(index).first {

@@ -16,6 +16,6 @@ package struct RunningBetweenWavesTaskStatus: Hashable, Sendable, Codable {
 
     /// Describes the running step, or the reason for waiting. Nil between two steps.
     package func activity(at now: Instant) -> LocalizableMessage? {
-        runningStep?.text(at: now) ?? wait.map { "waiting: \($0.reason)" }
+        runningStep?.text(at: now) ?? wait?.reason
     }
 }

@@ -121,8 +121,8 @@ extension RunningStepStatus {
     /// Describes the running step: its duration so far, its timeout, and its last line of output.
     package func text(at now: Instant) -> LocalizableMessage {
         var text: LocalizableMessage = "\u{201C}\(name)\u{201D} running for \(DurationFormatter.text(now.since(since)))"
-        if let medianDuration { text = "\(text) (\(DurationFormatter.text(medianDuration)) on other nodes)" }
-        if isBlocked { return "\(text): another Evenkeel script is still running on the machine" }
+        if let medianDuration { text = "\(text) (typically \(DurationFormatter.text(medianDuration)) on other nodes)" }
+        if isBlocked { return "\(text); blocked by another Evenkeel script that is still running on the machine" }
         if let until, until > now { text = "\(text), times out in \(DurationFormatter.text(until.since(now)))" }
         if isMachineAway == true { return "\(text); the machine is still rebooting" }
         return headline.map { "\(text); output: \($0)" } ?? text

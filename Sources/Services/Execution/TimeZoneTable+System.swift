@@ -21,7 +21,7 @@ extension TimeZoneTable {
     fileprivate init(named name: String, from start: Instant) throws {
         guard let zone = TimeZoneTable(systemZone: name, from: start) else {
             throw UserError(
-                "\(name) is an unknown or ambiguous time zone: \(TimeZoneParser.formatHint)",
+                "unknown or ambiguous time zone `\(name)`: \(TimeZoneParser.formatHint)",
                 isUsageError: true
             )
         }

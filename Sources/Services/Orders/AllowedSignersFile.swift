@@ -43,11 +43,17 @@ struct AllowedSignersFile {
             guard let first = fields.first, !first.hasPrefix("#") else { continue }
             // The Base64 text of every public key begins with the length of its type.
             guard let key = fields.firstIndex(where: { $0.hasPrefix("AAAA") }), key > 0 else {
-                return (index + 1, "has no public key: write it as `NAME ssh-ed25519 AAAA…`")
+                return (
+                    index + 1, "was ignored because it has no public key. Write that line as `NAME ssh-ed25519 AAAA…`"
+                )
             }
-            if key == 1 { return (index + 1, "has only a public key: put the signer's name before it") }
+            if key == 1 {
+                return (index + 1, "was ignored because it has no signer name. Add the name before the public key")
+            }
             if fields[..<key].joined().contains(where: { "\u{2018}\u{2019}\u{201C}\u{201D}\u{201E}".contains($0) }) {
-                return (index + 1, "has curly quotes: replace them with \"")
+                return (
+                    index + 1, "was ignored because it contains curly quotes. Replace them with straight quotes (\")"
+                )
             }
         }
         return nil

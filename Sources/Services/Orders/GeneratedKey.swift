@@ -40,7 +40,12 @@ package struct GeneratedKey {
         as purpose: WorkOrderSignatures.SignatureNamespace
     ) throws -> SignedDocument {
         guard let signature = SSHSignature.base64(signing: text.payload, as: purpose.rawValue, with: key) else {
-            throw UserError("cannot sign with the key: check that libcrypto allows Ed25519")
+            throw UserError(
+                """
+                cannot create an Ed25519 signature with the key that Evenkeel generated. Check that OpenSSL \
+                (libcrypto) allows Ed25519, which FIPS mode may disable
+                """
+            )
         }
         var signed = text
         signed.add(base64: signature)

@@ -30,8 +30,8 @@ struct GitWorkOrderTransport: WorkOrderTransport {
             try await git(["fetch", "--quiet", "--no-tags", remote.url, "refs/heads/\(branch):refs/heads/\(branch)"])
         } catch let error as UserError where "\(error)".contains("non-fast-forward") {
             throw UserError(
-                "git fetch \(url.urlWithoutSecrets): the history of branch \(branch) was rewritten, so no order on "
-                    + "the branch is trusted; push the old history again"
+                "git fetch \(url.urlWithoutSecrets): the history of branch \(branch) was rewritten, so its orders are "
+                    + "no longer trusted; restore the previous history"
             )
         }
         let list = String(decoding: try await git(["ls-tree", "-l", "-z", "refs/heads/\(branch)"]), as: UTF8.self)
@@ -160,7 +160,8 @@ struct GitWorkOrderTransport: WorkOrderTransport {
             error: .string(limit: 1 << 20)
         )
         guard result.terminationStatus.isSuccess else {
-            let words = result.standardError.split(whereSeparator: \.isNewline).last.map(String.init) ?? "it failed"
+            let words =
+                result.standardError.split(whereSeparator: \.isNewline).last.map(String.init) ?? "the command failed"
             let safeURL = url.urlWithoutSecrets
             throw UserError("git \(arguments[0]) \(safeURL): \(words.replacing(remote.url, with: safeURL))")
         }

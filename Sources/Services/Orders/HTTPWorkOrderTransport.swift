@@ -136,7 +136,7 @@ package struct HTTPWorkOrderTransport: WorkOrderTransport {
         let exists = FileManager.default.fileExists(atPath: path)
         guard exists || FileManager.default.createFile(atPath: path, contents: nil),
             let file = FileHandle(forWritingAtPath: path)
-        else { throw UserError("\(path): cannot be written") }
+        else { throw UserError("cannot write \(path)") }
         defer { tryOrLog { try file.close() } }
         var downloadedBytes = Int(try file.seekToEnd())
         let range = downloadedBytes > 0 ? [("Range", "bytes=\(downloadedBytes)-")] : []

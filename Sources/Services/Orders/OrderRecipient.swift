@@ -41,9 +41,11 @@ extension WorkOrder {
     package func resolved(at site: String, cluster identity: String) throws(WorkOrderRejectedError) -> WorkOrder {
         if sites == nil, sealedSites == nil { return self }
         guard let recipient = sites?.first(where: { $0.name == site }) ?? sealedSites?.open(site, cluster: identity)
-        else { throw WorkOrderRejectedError("is for other sites, not for \(site)") }
+        else { throw WorkOrderRejectedError("the order is addressed to other sites, not to \(site)") }
         guard recipient.cluster == identity else {
-            throw WorkOrderRejectedError("is for cluster \(recipient.cluster), but this cluster is \(identity)")
+            throw WorkOrderRejectedError(
+                "the order is for cluster \(recipient.cluster), but this cluster is \(identity)"
+            )
         }
         return part(of: recipient)
     }

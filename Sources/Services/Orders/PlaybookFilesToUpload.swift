@@ -53,7 +53,12 @@ package struct PlaybookFilesToUpload: Sendable {
                     with: ["RUN_ID", ScriptEnvironmentVariables.fromVersionName] + (nodes == nil ? ["NODE"] : [])
                 )
             else {
-                throw UserError("\(attached.file): the path \(upload.file.text) can only be resolved at the site")
+                throw UserError(
+                    """
+                    \(attached.file): cannot resolve the upload path `\(upload.file.text)`, because it contains a \
+                    variable whose value is known only at the site
+                    """
+                )
             }
             for node in names.contains("NODE") ? nodes ?? [] : [""] {
                 let roles = names.contains("ROLE") ? playbook.roles : [.worker]
@@ -137,6 +142,6 @@ extension WorkOrder {
     package func runPlaybook() throws -> PlaybookStoredInPlan? { try staged?.playbook ?? parsedPlan()?.playbook }
 
     private func parsedPlan() throws -> Plan? {
-        try plan.map { try ParsedPlanWithRawJSON(text: $0, named: "its plan").plan }
+        try plan.map { try ParsedPlanWithRawJSON(text: $0, named: "the order's plan").plan }
     }
 }

@@ -35,20 +35,24 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         let purposes = playbook.requires.purposes
         guard purposes.isEmpty || purposes.contains(.maintenance) else {
             throw UserError(
-                "\(playbookPath): \(entry.playbook) is not a maintenance playbook: send an order with a plan"
+                """
+                \(playbookPath) uses \(entry.playbook), but a standing order can run only maintenance playbooks. \
+                Create a plan and send it in a one-time order instead
+                """
             )
         }
         if let secret = playbook.secretInputs.first(where: { entry.inputs[$0] != nil }) {
             throw UserError(
-                "\(playbookPath): \(secret) is a secret, and orders are not encrypted: move the value to the site's `secrets`"
+                "\(playbookPath) sets the secret input \(secret), but orders are not encrypted. Move the value to `secrets` in the site's config"
             )
         }
         let uploads: [String]
         do { uploads = try Self.uploads(of: playbook, entry) } catch { throw UserError("\(playbookPath): \(error)") }
         if let path = uploads.first(where: { !$0.hasPrefix("/") }) {
             throw UserError(
-                "\(playbookPath): the playbook uploads \(path), but a standing order cannot include files: use the "
-                    + "absolute path of a file at the site, or send a plan in a bundle"
+                "\(playbookPath) uses a playbook that uploads \(path), but a standing order cannot include files. Use "
+                    + "the absolute path of a file that is already at the site, or send a one-time order that bundles "
+                    + "the file"
             )
         }
     }
@@ -76,7 +80,7 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     /// Returns the sorted paths of the files that the playbooks upload to the nodes. These files must already exist on
     /// the computer of the remote agent.
     package func requiredSiteFiles() throws -> [String] {
-        Set(try entries(named: "its config").flatMap { try Self.uploads(of: playbook(of: $0), $0) }).sorted()
+        Set(try entries(named: "the order's config").flatMap { try Self.uploads(of: playbook(of: $0), $0) }).sorted()
     }
 
     /// Throws if a node selector was copied from an anonymized snapshot.
@@ -86,14 +90,14 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     ///
     /// - Parameter isReplacement: tells whether a word is one of the made-up names.
     package func rejectAnonymousLabels(_ isReplacement: (String) throws -> Bool) throws {
-        for entry in try entries(named: "its config") {
+        for entry in try entries(named: "the order's config") {
             // An anonymized snapshot uses made-up names: letters, then at least three digits. Look for such names in
             // the selector. They never equal a real word of the cluster.
             let words = Self.words(in: entry.selector ?? "").filter { $0.wholeMatch(of: /[a-z]+[0-9]{3,}/) != nil }
             guard let word = try words.first(where: isReplacement) else { continue }
             throw UserError(
-                "maintenance \(entry.name): its selector uses \(word), a name from an anonymized snapshot: ask the "
-                    + "site for the real label"
+                "the selector of `maintenance` entry \u{201C}\(entry.name)\u{201D} contains `\(word)`, a placeholder "
+                    + "from an anonymized snapshot. Replace it with the real node label from the site's cluster"
             )
         }
     }
@@ -104,7 +108,7 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     }
 
     private static func text(of file: String) throws -> String {
-        guard let data = FileManager.default.contents(atPath: file) else { throw UserError("\(file): cannot be read") }
+        guard let data = FileManager.default.contents(atPath: file) else { throw UserError("cannot read \(file)") }
         return String(decoding: data, as: UTF8.self)
     }
 
@@ -114,7 +118,10 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
         otherSettings.maintenance = []
         guard !entries.isEmpty, otherSettings == .default else {
             throw UserError(
-                "\(file): a standing order accepts only `maintenance`, so put that section in a separate file"
+                """
+                \(file): the config for a standing order must contain only a `maintenance` section; pass a file that \
+                has this section and no other settings
+                """
             )
         }
         return entries
@@ -130,9 +137,9 @@ package struct RecurringWorkOrder: Hashable, Sendable, Codable {
     /// Writes the playbooks into `folder`, and returns the scheduled maintenances with the new paths.
     package func writePlaybooks(to folder: String) throws -> [ScheduledMaintenanceSettings] {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        return try entries(named: "its config").map { entry in
+        return try entries(named: "the order's config").map { entry in
             guard let text = playbooks[entry.playbook] else {
-                throw WorkOrderRejectedError("is missing \(entry.playbook)")
+                throw WorkOrderRejectedError("the order does not include playbook \(entry.playbook)")
             }
             // An `include` that the order does not carry would be read from the agent's computer.
             do { _ = try playbook(of: entry) } catch { throw WorkOrderRejectedError("\(error)") }

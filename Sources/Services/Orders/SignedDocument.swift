@@ -36,7 +36,7 @@ package struct SignedDocument: Hashable, Sendable {
         var signatures: [String] = []
         for part in rest.components(separatedBy: Self.end + "\n") where !part.isEmpty {
             guard part.hasPrefix(Self.begin) else {
-                throw WorkOrderRejectedError("has unexpected data among its signatures")
+                throw WorkOrderRejectedError("has a malformed signature section; recreate the file and sign it again")
             }
             signatures.append(part + Self.end + "\n")
         }

@@ -9,7 +9,10 @@ package struct SiteLimits: Hashable, Sendable, Codable {
     private var uploadPaths: [String]?
 
     package static let programRefusal: LocalizableMessage =
-        "includes a new binary, but the site does not set `orders.allowPrograms: true`: install the binary at the site"
+        """
+        the order includes a new Evenkeel binary, but the site does not set `orders.allowPrograms: true`; install the \
+        binary manually at the site
+        """
 
     package init(_ settings: RemoteAgentSettings) {
         (allowsPrograms, uploadPaths) = (settings.allowsPrograms, settings.uploadFolders + settings.allowedFiles)
@@ -23,7 +26,10 @@ package struct SiteLimits: Hashable, Sendable, Codable {
             file.hasPrefix("/") && !uploadPaths.contains { parts(file).starts(with: parts($0)) }
         }
         return outside.map {
-            "uploads \($0), which is outside the site's `orders.uploadFolders`: deliver the file in a bundle"
+            """
+            the order would upload \($0), which is outside the site's `orders.uploadFolders`; send the file with the \
+            order in a bundle
+            """
         }
     }
 }

@@ -23,7 +23,7 @@ package struct SiteWindow: Hashable, Sendable, Codable {
     package var text: LocalizableMessage {
         guard !isOpen else { return "open now" }
         let time: LocalizableMessage = localTime.map { "\($0)" } ?? "none"
-        return freeze.map { "\(time), after a freeze: \($0)" } ?? time
+        return freeze.map { "\(time), after a maintenance freeze (\($0))" } ?? time
     }
 
     /// Returns a warning if an order that expires at `end` cannot start at the site.
@@ -32,6 +32,6 @@ package struct SiteWindow: Hashable, Sendable, Codable {
         guard let opens else { return "the site has no maintenance window in the next two years" }
         return opens < end
             ? nil
-            : "the order expires at \(end), before the site's next window (\(text)): recreate the order with a longer --valid-for"
+            : "the order expires at \(end), but the site's next maintenance window does not open until \(text); recreate the order with a longer --valid-for"
     }
 }

@@ -64,11 +64,13 @@ extension ChangesByKind {
     /// Names these changes as untested, with one message for each kind.
     package var untestedTexts: [LocalizableMessage] {
         targets.sorted { $0.key < $1.key }.map { kind, targets in
-            if targets.isEmpty { return "no earlier site has tested the playbook on this kind of node: \(kind)" }
+            if targets.isEmpty {
+                return "no site in an earlier stage has tested the playbook on this node type (\(kind))"
+            }
             let first = targets.sorted().prefix(Self.maxNamed).joined(separator: ", ")
             let names: LocalizableMessage =
                 targets.count > Self.maxNamed ? "\(first) and \(targets.count - Self.maxNamed) more" : "\(first)"
-            return "no earlier site has tested \(names) on this kind of node: \(kind)"
+            return "the update to \(names) has not been tested on this node type (\(kind)) at any earlier site"
         }
     }
 }

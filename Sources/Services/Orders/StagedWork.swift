@@ -34,13 +34,21 @@ extension StagedWork {
         let source = try PlaybookFile(inSettings: absolute(settings.playbook))
         if let secret = source.playbook.secretInputs.first(where: { settings.inputs[$0] != nil }) {
             throw UserError(
-                "\(file): \(secret) is a secret, and orders are not encrypted: move the value to the site's `secrets`"
+                """
+                \(file): input \(secret) is a secret, but orders are not encrypted; move the value to the site's \
+                `secrets`
+                """
             )
         }
         let purposes = source.playbook.requires.purposes
         guard purposes.isEmpty || purposes.contains(settings.version == nil ? .maintenance : .upgrade) else {
-            let problem = settings.version == nil ? "maintenance: add `to`" : "an upgrade: remove `to`"
-            throw UserError("\(file): \(settings.playbook) is not a playbook for \(problem), or use another playbook")
+            let problem =
+                settings.version == nil
+                ? "cannot run without a target version; set `to: VERSION` for an upgrade"
+                : "does not support upgrades; remove `to`"
+            throw UserError(
+                "\(file): playbook \(settings.playbook) \(problem), or use another playbook"
+            )
         }
         let inputs = source.playbook.resolvingUploadPaths(settings.inputs, absolute)
         self.init(
@@ -75,7 +83,7 @@ extension StagedWork {
     package func goal() throws -> PlanGoal {
         let nodes = NodeSelection(selector: selector)
         guard let to else { return .maintenance(nodes) }
-        guard let version = Version(to) else { throw UserError("\(to): is not a valid version") }
+        guard let version = Version(to) else { throw UserError("invalid version `\(to)`") }
         let stops = try IntermediateUpgradeVersions(through, before: version)
         return .upgrade(nodes, to: version, through: stops, skipsMinors: false)
     }

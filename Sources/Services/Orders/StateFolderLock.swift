@@ -26,7 +26,7 @@ package struct StateFolderLock: ~Copyable {
         guard descriptor >= 0 else { throw UserError("cannot write to \(folder): use another --state-dir") }
         // A throw here does not leak the file descriptor: all properties are set, so Swift calls `deinit`.
         guard flock(descriptor, owner == .agent ? LOCK_EX | LOCK_NB : LOCK_EX) == 0 else {
-            throw UserError("\(folder): another \(owner.rawValue) is already running here: stop it first")
+            throw UserError("\(folder) is in use by another \(owner.rawValue): stop that process first")
         }
     }
 

@@ -125,9 +125,12 @@ package struct WorkOrder: Hashable, Sendable, Codable {
 
     /// Describes how long the order is valid.
     package var validityText: String {
-        if action.isStopOrder { return "valid until a later order starts work" }
+        if action.isStopOrder { return "valid until a later order starts" }
         guard action == .maintain else { return "valid until \(notAfter)" }
-        return "valid until \(until.map { "\($0)" } ?? "it is revoked"), if the site accepts it before \(notAfter)"
+        return """
+            valid until \(until.map { "\($0)" } ?? "it is revoked"), provided that the site accepts the order before \
+            \(notAfter)
+            """
     }
 }
 
@@ -146,7 +149,7 @@ package struct WorkOrderRejectedError: Error, Hashable, Sendable, CustomStringCo
     ///
     /// - Parameter last: the serial number of the last accepted order.
     package init(usedSerial last: Int) {
-        self.init("its serial number was already used: recreate the order with `--serial \(last + 1)`")
+        self.init("the order's serial number was already used; recreate the order with `--serial \(last + 1)`")
     }
 }
 
@@ -180,43 +183,45 @@ extension WorkOrder {
     package static func clockProblem(now: Instant, latestSeen: Instant) -> LocalizableMessage? {
         guard now + clockTolerance < latestSeen else { return nil }
         return
-            "the local clock went back to \(now) from \(latestSeen): correct the clock or, if the time is now right, "
-            + "start the agent once with --trust-clock"
+            "the local clock (\(now)) is behind the latest time that the agent has seen (\(latestSeen)); correct the "
+            + "clock or, if it is already correct, start the agent once with --trust-clock"
     }
 
     /// Checks that the agent may accept this instruction. For pause, abort and revoke, `PersistedAgentState.isPending`
     /// checks the serial number instead.
     package func validate(_ context: ValidationContext) throws(WorkOrderRejectedError) {
         guard Self.versions.contains(apiVersion), kind == "Order" else {
-            throw WorkOrderRejectedError("requires a newer release: renew Evenkeel at the site")
+            throw WorkOrderRejectedError("the order requires a newer Evenkeel release; upgrade Evenkeel at the site")
         }
         // Other orders may pass a staged order while it waits. `StagedOrderRecord` keeps it from running twice.
         if serial <= context.lastSerial, staged == nil, !action.isStopOrder {
             throw WorkOrderRejectedError(usedSerial: context.lastSerial)
         }
         if cluster != context.cluster {
-            throw WorkOrderRejectedError("is for cluster \(cluster), but this cluster is \(context.cluster)")
+            throw WorkOrderRejectedError("the order is for cluster \(cluster), but this cluster is \(context.cluster)")
         }
         if let problem = Self.clockProblem(now: context.now, latestSeen: context.latestSeenTime), !action.isStopOrder {
             throw WorkOrderRejectedError(problem, isTemporary: true)
         }
-        if context.now >= notAfter, !action.isStopOrder { throw WorkOrderRejectedError("expired at \(notAfter)") }
+        if context.now >= notAfter, !action.isStopOrder {
+            throw WorkOrderRejectedError("the order expired at \(notAfter)")
+        }
         if let notBefore, staged == nil, context.now < notBefore {
-            throw WorkOrderRejectedError("is not valid before \(notBefore)", isTemporary: true)
+            throw WorkOrderRejectedError("the order is not valid until \(notBefore)", isTemporary: true)
         }
         try validateContent()
     }
 
     /// Checks what every site requires.
     package func validateContent() throws(WorkOrderRejectedError) {
-        if action == .run, plan == nil, staged == nil { throw WorkOrderRejectedError("contains no plan") }
+        if action == .run, plan == nil, staged == nil { throw WorkOrderRejectedError("the order contains no plan") }
         if staged != nil && (action != .run || plan != nil || sites == nil) || action.needsNodes && nodes?.first == nil
         {
-            throw WorkOrderRejectedError("is not a complete Evenkeel order or report")
+            throw WorkOrderRejectedError("the order is incomplete or malformed")
         }
-        if action == .renew, files?.count != 1 { throw WorkOrderRejectedError("contains no binary") }
+        if action == .renew, files?.count != 1 { throw WorkOrderRejectedError("the order contains no binary") }
         if let file = allFiles.first(where: { !$0.isValid }) {
-            throw WorkOrderRejectedError("lists an invalid file: \(file.path)")
+            throw WorkOrderRejectedError("the order lists an invalid file (\(file.path))")
         }
     }
 }

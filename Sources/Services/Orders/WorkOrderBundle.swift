@@ -22,7 +22,7 @@ package struct WorkOrderBundle: Sendable {
     /// Writes the signed instruction and its attached files into the archive. Throws if a file has changed since the
     /// signing.
     package func write(_ order: Data, _ localPaths: [(file: WorkOrderAttachment, place: String)]) throws {
-        let unwritable = UserError("cannot write \(path): use another --file")
+        let unwritable = UserError("cannot write \(path): pass a different path to --file")
         guard let localPath = UserSpecifiedOutputFile(path).resolvedPath else { throw unwritable }
         let draft = localPath + ".part"
         guard FileManager.default.createFile(atPath: draft, contents: nil, attributes: [.posixPermissions: 0o600]),
@@ -56,7 +56,7 @@ package struct WorkOrderBundle: Sendable {
         guard let header = TarHeader(reading: input), header.name == Self.orderEntryName,
             header.size <= WorkOrderFile.maxBytes,
             let text = tryOrLog({ try input.read(upToCount: header.size) }), text.count == header.size
-        else { throw WorkOrderRejectedError("is not a complete Evenkeel bundle") }
+        else { throw WorkOrderRejectedError("the file is not a complete Evenkeel bundle") }
         return text
     }
 
@@ -91,7 +91,7 @@ package struct WorkOrderBundle: Sendable {
             let draft = localPath + ".part"
             guard FileManager.default.createFile(atPath: draft, contents: nil),
                 let output = FileHandle(forWritingAtPath: draft)
-            else { throw UserError("\(draft): cannot be written") }
+            else { throw UserError("cannot write \(draft)") }
             let matchesDigest = try copy(file, from: input, to: output)
             try output.synchronize()
             try output.close()

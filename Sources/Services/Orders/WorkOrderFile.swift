@@ -40,17 +40,20 @@ package struct WorkOrderFile {
     /// - Throws: `UserError` if the file does not exist or is not an order.
     package init(_ path: String) throws {
         guard let data = try UserSpecifiedFileReader.contents(of: path, limit: Self.maxBytes) else {
-            throw UserError("\(path): no such order: create one with `evenkeel order make`")
+            throw UserError("order file \(path) does not exist: create one with `evenkeel order make`")
         }
         self.path = path
         do {
             text = try SignedDocument(fileContents: data)
             order = try text.read(WorkOrder.self)
-        } catch { throw UserError("\(path): \(error)") }
+        } catch { throw UserError("\(path) \(error)") }
         guard let sealed = order.sealedSites else { return }
         guard let list = SignedDocument.split(data).deskPart, tryOrLog({ try open(sealed, by: list) }) == true else {
             throw UserError(
-                "\(path): its site list is missing or modified: use the file that `order make` wrote"
+                """
+                the site list in \(path) is missing or has been modified: use the original file from `evenkeel order \
+                make`
+                """
             )
         }
     }

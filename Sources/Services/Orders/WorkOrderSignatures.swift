@@ -26,7 +26,7 @@ package enum WorkOrderSignatures {
         with key: String
     ) async throws -> SignedDocument {
         let result = try await run(["-Y", "sign", "-q", "-n", purpose.rawValue, "-f", key], text.payload)
-        guard result.isDone else { throw UserError("\(key): cannot sign: \(result.words)") }
+        guard result.isDone else { throw UserError("cannot sign with key \(key): \(result.words)") }
         var signed = text
         signed.add(result.output)
         return signed
@@ -95,7 +95,7 @@ package enum WorkOrderSignatures {
         let keys = Set(text.signatures.compactMap(SSHSignature.fingerprint)).sorted()
         if keys.isEmpty { return "" }
         return
-            "; signed with \(keys.joined(separator: ", ")), but either the signer is not allowed or the signature is for different content"
+            "; signatures by \(keys.joined(separator: ", ")) are from an unauthorized key or do not match the content"
     }
 
     /// A hint for the "too few signatures" error, if a line of the `allowed_signers` file has no effect.
@@ -110,7 +110,10 @@ package enum WorkOrderSignatures {
     /// The reason is that `ssh-keygen` reports the pattern, not the person.
     package static func patternSignerHint(about signers: [String]) -> LocalizableMessage {
         guard let pattern = signers.first(where: { $0.contains("*") || $0.contains("?") }) else { return "" }
-        return "; \(pattern) counts as one person: list each allowed signer by name"
+        return """
+            ; everyone who matches the pattern `\(pattern)` counts as a single signer, so list each allowed signer by \
+            name
+            """
     }
 
     /// The distinct names of the valid signers, as verified by `ssh-keygen`.

@@ -103,15 +103,15 @@ private struct PodOutcomePredictor {
             let outcome =
                 pod.isAttachedDisk
                 ? "KubeVirt reattaches its disk wherever the virtual machine moves"
-                : "its operator recreates it here once \(node) is uncordoned"
+                : "its operator recreates the pod on \(node) after the node is uncordoned"
             return entry(pod, .evicted, outcome)
         }
-        return entry(pod, .held, "nothing moves while other \(cluster.wording.pod)s are blocked")
+        return entry(pod, .held, "the drain cannot start while other \(cluster.wording.pod)s are blocked")
     }
 
     private func reasonToStay(_ pod: Pod) -> String? {
         if pod.isDaemon {
-            if pod.owner?.name == pod.id.name { return "is bound to this node, like a DaemonSet pod" }
+            if pod.owner?.name == pod.id.name { return "the pod is bound to this node, like a DaemonSet pod" }
             return pod.isGuard ? "OpenShift would recreate it on this node" : "\(cluster.wording.daemonPodText)"
         }
         if pod.isMirror { return "is a static pod" }
@@ -122,31 +122,38 @@ private struct PodOutcomePredictor {
 
     private func move(_ pod: Pod, to targetNode: String) -> DrainForecast.PodEntry {
         if cluster.onlyNode != nil, pod.owner != nil, let waiver = waiver(for: pod, under: cluster.budgets(of: pod)) {
-            return entry(pod, .deleted, "\(waiver.rule.rawValue) is waived: it \(returnText(pod))")
+            return entry(
+                pod,
+                .deleted,
+                "the `\(waiver.rule.rawValue)` waiver bypasses its disruption budget; with no other node to run on, the pod \(returnText(pod))"
+            )
         }
         if plan.findings.contains(where: { $0.rule == .awaitedPod && $0.pod == pod.id }) {
             return entry(pod, .stays, "the drain waits for it to finish")
         }
         if targetNode == node {
             return pod.owner == nil
-                ? entry(pod, .lost, "nothing recreates it (waived)")
-                : entry(pod, .waits, "fits nowhere else, and \(returnText(pod))")
+                ? entry(pod, .lost, "has no controller to recreate it (allowed by a waiver)")
+                : entry(pod, .waits, "does not fit on any other node, and \(returnText(pod))")
         }
         let budgets = cluster.budgets(of: pod)
         if let waiver = waiver(for: pod, under: budgets) {
             return entry(
                 pod,
                 .deleted,
-                "despite budget: \(waiver.rule.rawValue) is waived: \(waiver.reason)",
+                """
+                its disruption budget is bypassed by the `\(waiver.rule.rawValue)` waiver (reason: \(waiver.reason))
+                """,
                 to: targetNode
             )
         }
         let why = budgets.first.map { reason($0, allows: pod) } ?? "no \(cluster.wording.budget)"
-        return entry(pod, .evicted, why + (pod.toleratesCordon ? "; may return here" : ""), to: targetNode)
+        return entry(pod, .evicted, why + (pod.toleratesCordon ? "; may be rescheduled here" : ""), to: targetNode)
     }
 
     private func returnText(_ pod: Pod) -> String {
-        pod.toleratesCordon ? "returns at once, as it tolerates a cordon" : "is down until \(node) is uncordoned"
+        pod.toleratesCordon
+            ? "restarts here immediately because it tolerates the cordon" : "stays down until \(node) is uncordoned"
     }
 
     /// Explains why the PDB does not block the eviction of this pod. Some pods may be evicted even while their PDB
@@ -155,12 +162,12 @@ private struct PodOutcomePredictor {
         guard let allowed = budget.status?.disruptionsAllowed else {
             return "within \(cluster.wording.limit) \(budget.id)"
         }
-        if allowed > 0 { return "within PDB \(budget.id), which allows \(allowed) now" }
+        if allowed > 0 { return "PDB \(budget.id) permits the eviction (disruptions allowed: \(allowed))" }
         if let managingOperator = budget.managingOperator {
             return "PDB \(budget.id) is managed by \(managingOperator.name), which \(managingOperator.actionText)"
         }
-        if pod.ready { return "once PDB \(budget.id) allows it" }
-        return "is not ready, so PDB \(budget.id) allows \(cluster.wording.pod) eviction"
+        if pod.ready { return "must wait until PDB \(budget.id) allows the eviction" }
+        return "PDB \(budget.id) allows the eviction, because the \(cluster.wording.pod) is not Ready"
     }
 
     private func waiver(for pod: Pod, under budgets: [DisruptionBudget]) -> Waiver? {
@@ -205,23 +212,26 @@ extension DrainForecast {
             let why = pod.why + (finding.map { " [\($0.rule)]" } ?? "")
             table.add([pod.pod, wording.translate(pod.fate.label), pod.to ?? "-", why].map { TextTable.Cell($0) })
         }
-        let rows = pods.isEmpty ? "No \(wording.pod) runs here." : String(table.render(color: false).dropLast())
+        let rows = pods.isEmpty ? "No \(wording.pod)s are running here." : String(table.render(color: false).dropLast())
         let fixes = pods.compactMap(\.fix) + findings.filter { $0.severity == "obstacle" }.map(\.fix)
         let unique = fixes.reduce(into: [String]()) { if !$0.contains($1) { $0.append($1) } }
-        let advice = unique.isEmpty ? [] : ["Fix first\n" + unique.map { "  \($0)" }.joined(separator: "\n")]
+        let advice = unique.isEmpty ? [] : ["Fix before draining:\n" + unique.map { "  \($0)" }.joined(separator: "\n")]
         return (["\(node) \(cordon)", rows] + advice + [summaryLine]).joined(separator: "\n\n")
     }
 
     private var summaryLine: String {
         let moving = pods.count { [.evicted, .deleted, .lost, .waits].contains($0.fate) }
         let blocked = pods.count { $0.fate == .blocked }
-        if blocked > 0 { return "Nothing would be done: \(blocked) of \(pods.count) \(wording.pod)s are blocked." }
-        if findings.contains(where: { $0.severity == "obstacle" }) { return "Nothing would be done." }
+        if blocked > 0 {
+            return "The drain would not start, because \(blocked) of \(pods.count) \(wording.pod)s would be blocked."
+        }
+        if findings.contains(where: { $0.severity == "obstacle" }) { return "The drain would not start." }
         // The text about rounds says that each batch of evictions waits for replacement pods. Show it only if some pod
         // gets a replacement on another node.
         let isReplaced = pods.contains { [.evicted, .deleted].contains($0.fate) }
         let rounds =
-            rounds > 1 && isReplaced ? " in \(rounds) rounds, each waiting for the previous round's replacements" : ""
+            rounds > 1 && isReplaced
+            ? " in \(rounds) rounds. Each round starts once the previous round's replacements are ready" : ""
         return "\(moving) of \(pods.count) \(wording.pod)s would move\(rounds). Nothing was changed."
     }
 }
@@ -233,7 +243,7 @@ extension DrainForecast.PodOutcome {
         case .evicted: "evicted"
         case .deleted: "DELETED"
         case .lost: "LOST"
-        case .waits: "evicted, and wait"
+        case .waits: "evicted, not moved"
         case .blocked: "BLOCKED"
         case .held: "held"
         }

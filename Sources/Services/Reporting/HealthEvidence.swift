@@ -29,8 +29,8 @@ package struct HealthEvidence: Hashable, Sendable, Codable {
         var sources: [ReportText] = ["Ready pods"]
         if hasProbes { sources.append("external probes") }
         if !connectedWorkloads.isEmpty { sources.append("connections to \(ReportText.names(connectedWorkloads))") }
-        let basis: ReportText = "health is based on \(ReportText.list(sources, separator: "; "))"
+        let basis: ReportText = "health signals used: \(ReportText.list(sources, separator: "; "))"
         if notChecked.isEmpty { return [basis] }
-        return [basis, "unchecked or partly checked: \(ReportText.list(notChecked.map { .words($0.check.text.id) }))"]
+        return [basis, "skipped or incomplete checks: \(ReportText.list(notChecked.map { .words($0.check.text.id) }))"]
     }
 }

@@ -31,7 +31,7 @@ extension [NodeNotReadyPeriod] {
             "\($0.node) (\($0.isOpen ? "\u{2265} " : "")\(ReportNumberFormatter.duration($0.seconds)))"
         }
         let rest = totals.count > names.count ? " (+\(totals.count - names.count))" : ""
-        return "NotReady \(inMaintenance ? "during" : "outside") their maintenance: "
+        return "nodes NotReady \(inMaintenance ? "during" : "outside") maintenance: "
             + names.joined(separator: ", ") + rest
     }
 }

@@ -109,8 +109,6 @@ package struct SingleRunReport: Hashable, Sendable, Codable {
         package var outages: Int
         /// True if the end of the workload's last outage was not observed.
         package var stillDown: Bool
-
-        package var wasAffected: Bool { secondsBelowBudget > 0 || secondsDown > 0 }
     }
 
     /// Outages and PDB violations that began before the run's first cordon. The run did not cause them, but the

@@ -75,7 +75,7 @@ package struct DeadMachineController: Sendable {
                 ?? exceededLimit(by: released, in: cluster)
             {
                 notify(
-                    "\(node.name) is unreachable, and its pods are not being released because \(reason). If the "
+                    "\(node.name) is unreachable, but its pods are not being force-deleted, because \(reason). If the "
                         + "machine is powered off, run: evenkeel drain \(node.name) --powered-off \(node.name)",
                     of: node
                 )
@@ -142,7 +142,7 @@ package struct DeadMachineController: Sendable {
     /// cluster. Nil otherwise.
     private static func reasonToKeepPods(on node: Node, _ lockHolder: String?, at now: Instant) -> String? {
         if let hold = node.externalMaintenance, hold.state == .holding, !hold.isOver(at: now) {
-            return "it has the annotation \(KeepNodeInServiceAnnotation.annotation)"
+            return "the node has the annotation \(KeepNodeInServiceAnnotation.annotation)"
         }
         return lockHolder.map { "\($0) holds the cluster lock" }
     }
@@ -152,14 +152,22 @@ package struct DeadMachineController: Sendable {
     private func exceededLimit(by next: PersistedState.EvacuatedNode, in cluster: Cluster) -> String? {
         let others = record.released.filter { $0.node != next.node }
         if others.count(where: { next.at.since($0.at) < Self.day }) >= settings.maxNodesPerDay {
-            return "`deadMachines.perDay` allows \(settings.maxNodesPerDay.counted("node")) in 24 hours"
+            return """
+                the `deadMachines.perDay` limit of \(settings.maxNodesPerDay.counted("node")) in 24 hours has been \
+                reached
+                """
         }
         for workload in cluster.workloads.keys.sorted() {
             guard let lost = next.votingMembers["\(workload)"], let all = cluster.quorumMemberCount(of: workload) else {
                 continue
             }
             let gone = lost + others.reduce(0) { $0 + ($1.votingMembers["\(workload)"] ?? 0) }
-            if gone >= all / 2 + 1 { return "\(gone) of \(all) pods of \(workload) would have moved, risking quorum" }
+            if gone >= all / 2 + 1 {
+                return """
+                    doing so would bring the number of force-deleted pods to \(gone) of the \(all) in \(workload) and \
+                    put its quorum at risk
+                    """
+            }
         }
         return nil
     }
@@ -177,7 +185,12 @@ package struct DeadMachineController: Sendable {
         guard let text = try await actions.loadRecord() else { return }
         do { record = try JSONDecoder().decode(PersistedState.self, from: Data(text.utf8)) } catch {
             DebugLog.dropped(error)
-            actions.log("\(Self.recordName) is corrupt, so counting toward the `deadMachines` limits restarts now")
+            actions.log(
+                """
+                \(Self.recordName) is corrupt, so the record of recent actions on dead machines was lost; the \
+                `deadMachines` limits now count from zero
+                """
+            )
         }
     }
 

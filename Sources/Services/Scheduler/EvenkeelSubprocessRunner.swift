@@ -91,7 +91,7 @@ package struct EvenkeelSubprocessRunner: Sendable {
         // A run that has left nodes out has still finished. Its journal tells which they are.
         let hasFinished = otherExecutable == nil && result.terminationStatus == .exited(ExitStatus.incomplete.rawValue)
         if result.terminationStatus.isSuccess || hasFinished { return CommandResult(output: result.standardOutput) }
-        let words = result.closureResult ?? "terminated with \(result.terminationStatus)"
+        let words = result.closureResult ?? "the subprocess failed with status \(result.terminationStatus)"
         let name = "evenkeel: "
         return CommandResult(
             output: result.standardOutput,

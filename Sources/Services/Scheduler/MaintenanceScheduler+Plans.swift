@@ -44,17 +44,17 @@ extension MaintenanceScheduler {
             {
                 return finishWork(of: entry.name)
             }
-            let selector: LocalizableMessage = entry.entry.selector.map { " by selector \($0)" } ?? ""
+            let selector: LocalizableMessage = entry.entry.selector.map { " the selector `\($0)`" } ?? ""
             return endWindow(
                 of: entry.name,
                 .failed,
-                "no nodes are matched\(selector): correct the `maintenance` entry",
+                "no nodes match\(selector); correct the `maintenance` entry",
                 notifies: true
             )
         }
         if let aborted = try await abortedPatch(repeatedBy: plan, of: entry) {
             let text: LocalizableMessage =
-                "\(aborted.run) was aborted, and neither the playbook nor the updates have changed since: to retry, run the playbook manually on one node"
+                "skipping the scheduled run, because \(aborted.run) was aborted and the playbook and pending package updates have not changed since. To resume scheduled runs, run the playbook manually on one node"
             return endWindow(of: entry.name, .failed, text, notifies: true)
         }
         await saveAndDeliver()
@@ -63,8 +63,13 @@ extension MaintenanceScheduler {
         guard try await refreshState() == waiting, entries.contains(where: entry.isSame), mayStart(entry),
             record.open[entry.name]?.closing == window.closing, record.pause == nil
         else { return }
-        if let waiting { try await discard(waiting, as: "\(entry.name) is due") }
+        if let waiting {
+            try await discard(waiting, as: "the next scheduled run of \u{201C}\(entry.name)\u{201D} is due")
+        }
         record.open[entry.name]?.hasMoreParts = plan.hasMoreParts || startsOver && plan.usesNeededScript
+        actions.log(
+            "\(entry.name): starting a run on \(plan.nodes.count.counted("node")); follow it with `evenkeel status`"
+        )
         try await superviseRun(entry) { [actions] in try await actions.run(entry) }
     }
 
@@ -103,16 +108,21 @@ extension MaintenanceScheduler {
     ) async throws {
         let plan = try await actions.plan(entry, excluding: window.skippedNodes.sorted())
         let reason: LocalizableMessage =
-            "the node still needs maintenance after the run: check what the playbook's `needed` reports on that node"
+            """
+            the playbook ran, but its `needed` script still reports pending work; check the script's output on that \
+            node
+            """
         recordSkippedNodes(window.nodesDone.intersection(plan.nodes).map { ($0, reason) }, of: entry.name)
         endWindow(ofFinished: entry.name)
     }
 
     mutating func recordSkippedNodes(_ nodes: [(node: String, reason: LocalizableMessage)], of name: String) {
-        let texts = nodes.map { LocalizableMessage("\($0.node) was not done: \($0.reason)").truncatedForRecord }
-            .sorted().prefix(
-                Self.maxReportedBlockers
-            )
+        let texts = nodes.map {
+            LocalizableMessage("maintenance of \($0.node) was not completed: \($0.reason)").truncatedForRecord
+        }
+        .sorted().prefix(
+            Self.maxReportedBlockers
+        )
         for text in texts { notifyBlocked(text, of: name) }
         record.open[name]?.skipReasons += texts
         record.open[name]?.nodesLeft.formUnion(nodes.map(\.node))

@@ -31,7 +31,7 @@ extension MaintenanceScheduler {
         } else {
             // There is no run to pause, so skip the maintenance until its next window.
             for entry in entries where isDue(entry) && record.open[entry.name]?.isWorkDone == false {
-                endWindow(of: entry.name, .skipped, "it was paused by \(who)")
+                endWindow(of: entry.name, .skipped, "maintenance was paused by \(who)")
             }
         }
         try await actions.save(record)
@@ -41,12 +41,12 @@ extension MaintenanceScheduler {
     mutating func handle(_ run: UnattendedRunSummary) async throws -> UnfinishedRunDecision {
         guard var stop = run.stopCause else {
             try await stopIfUnwanted(run)
-            return blockDueEntries(because: "another run is in progress: \(run.id)")
+            return blockDueEntries(because: "another run (\(run.id)) is in progress")
         }
         if stop == .person, record.wasRunning == true { stop = .service }
         guard let name = run.startSettings?.maintenance, record.pause == nil else { return waitForPerson(run, stop) }
         if run.isAborting, run.cordonedNodes.isEmpty {
-            return try await tryDiscard(run, as: "its abort was interrupted")
+            return try await tryDiscard(run, as: "the previous abort was interrupted and still needs to be completed")
         }
         if stop == .person || stop == .failure { return waitForPerson(run, stop) }
         if stop == .crash {
@@ -100,8 +100,8 @@ extension MaintenanceScheduler {
         guard stop != .window || entry.map(isDue) == true, record.retry.allowsRetry(at: time.now) else {
             let text: LocalizableMessage =
                 stop == .window
-                ? "\(run.id) is waiting for its next window\(run.outOfServiceSuffix)"
-                : "\(run.id) is waiting for a retry\(run.outOfServiceSuffix)"
+                ? "\(run.id) is waiting for the next maintenance window\(run.outOfServiceSuffix)"
+                : "\(run.id) is waiting to be retried\(run.outOfServiceSuffix)"
             notifyBlocked(text, of: name, once: "out \(run.id) \(run.sessionCount)")
             return blockDueEntries(because: text)
         }
@@ -127,7 +127,7 @@ extension MaintenanceScheduler {
     /// for the remaining nodes.
     mutating func discard(_ run: UnattendedRunSummary, as reason: LocalizableMessage) async throws {
         let name = run.startSettings?.maintenance ?? Self.generalNoticeName
-        actions.log("\(name): aborting \(run.id) because \(reason)")
+        actions.log("\(name): aborting the unfinished run \(run.id) because \(reason)")
         // Remove the run from the window's saved state before the abort. Otherwise the scheduler would think that a
         // user aborted the run, and would skip the window.
         if !run.isAborting {
@@ -138,7 +138,9 @@ extension MaintenanceScheduler {
         try await actions.discard(run)
         let last = try await actions.lastRun()
         recordProgress(for: last)
-        guard last?.isOver != false || last == run else { throw UserError("its abort was interrupted") }
+        guard last?.isOver != false || last == run else {
+            throw UserError("the previous abort was interrupted and still needs to be completed")
+        }
         record.discardedRun = record.lastRun
     }
 
@@ -146,11 +148,11 @@ extension MaintenanceScheduler {
         _ run: UnattendedRunSummary,
         _ stop: RunStopCause
     ) -> UnfinishedRunDecision {
-        let reason = record.pause.map { "it was paused by \($0.who)" } ?? run.reason
+        let reason = record.pause.map { "maintenance was paused by \($0.who)" } ?? run.reason
         let option = run.isOnlyInCluster ? " --from-cluster" : ""
         let text: LocalizableMessage =
-            "nothing can start while the last run needs attention: \(run.id): \(reason)\(run.outOfServiceSuffix); "
-            + "continue it with `evenkeel resume\(option)`, or abandon it with `evenkeel abort\(option)`"
+            "no maintenance can start, because the last run (\(run.id)) needs attention. Reason: \(reason)\(run.outOfServiceSuffix). "
+            + "Resume the run with `evenkeel resume\(option)`, or abort it with `evenkeel abort\(option)`"
         requestForPerson = text
         let isPause = stop != .failure && (stop == .person || record.pause != nil)
         var names = Set(entries.filter(isDue).map(\.name))
@@ -221,6 +223,6 @@ extension MaintenanceScheduler {
 extension UnattendedRunSummary {
     /// Text to append to a notification. It lists the nodes that are out of service, and is empty if there are none.
     var outOfServiceSuffix: LocalizableMessage {
-        cordonedNodes.isEmpty ? "" : "; out of service: \(cordonedNodes.joined(separator: ", "))"
+        cordonedNodes.isEmpty ? "" : "; nodes out of service: \(cordonedNodes.joined(separator: ", "))"
     }
 }

@@ -87,12 +87,14 @@ extension MaintenanceScheduler {
         }
         // Do not let the run continue into the next maintenance window by itself. The `skip` setting might forbid that
         // date, and the run cannot check this setting.
-        if let nextOpening, time.now >= nextOpening { return "the next window has opened" }
+        if let nextOpening, time.now >= nextOpening { return "it has overrun into the next maintenance window" }
         let entries: [ScheduledMaintenance]
         do { entries = try await entriesRetryingOnce() } catch { return Task.isCancelled ? nil : "\(error)" }
-        guard let current = entries.first(where: { $0.name == entry.name }) else { return "its entry was removed" }
-        if current.entry.isPaused { return "its entry is paused" }
-        return current.isSame(as: entry) ? nil : "its entry has changed"
+        guard let current = entries.first(where: { $0.name == entry.name }) else {
+            return "its `maintenance` entry was removed"
+        }
+        if current.entry.isPaused { return "its `maintenance` entry is paused" }
+        return current.isSame(as: entry) ? nil : "its `maintenance` entry has changed"
     }
 
     /// Reads the scheduled maintenances. Retries once, because an editor might be saving the file.

@@ -47,7 +47,8 @@ extension MaintenanceScheduler {
             if let closing {
                 openWindow(of: entry, until: closing, at: now)
             } else {
-                record.open[entry.name]?.problem = "the maintenance windows were changed, or the clock was set back"
+                record.open[entry.name]?.problem =
+                    "the window closed early, because the schedule was changed or the clock was set back"
                 record.open[entry.name]?.isPaused = true
             }
         }
@@ -76,8 +77,10 @@ extension MaintenanceScheduler {
         }
         openEntries.insert(name)
         record.open[name]?.isPaused = entry.entry.isPaused
-        if entry.entry.isPaused { record.open[name]?.problem = "its entry has `paused: true`" }
-        if let day = entry.skippedDay(at: now) { endWindow(of: name, .skipped, "\(day) is in `skip`") }
+        if entry.entry.isPaused { record.open[name]?.problem = "the `maintenance` entry has `paused: true`" }
+        if let day = entry.skippedDay(at: now) {
+            endWindow(of: name, .skipped, "\(day) is listed under `skip` in the `maintenance` entry")
+        }
     }
 
     /// Records the maintenance windows that were missed because the scheduler was down, or busy with the run of another
@@ -105,7 +108,10 @@ extension MaintenanceScheduler {
         for (opening, closing) in missed.suffix(Self.maxOutcomes) {
             let isSkipped = entry.entry.isPaused || entry.skippedDay(at: opening) != nil
             let text: LocalizableMessage =
-                "the window of \(entry.schedule.text(opening)) was missed while the service was down or busy"
+                """
+                the maintenance window at \(entry.schedule.text(opening)) was missed, because Evenkeel was not \
+                running or was busy
+                """
             if !isSkipped { notifyBlocked(text, of: entry.name, once: "missed \(now)") }
             let result: MaintenanceWindowOutcome.CompletionStatus = isSkipped ? .skipped : .failed
             add(
@@ -173,7 +179,7 @@ extension MaintenanceScheduler {
         record.outcomes = Array((record.outcomes + [outcome]).suffix(Self.maxOutcomes))
         if outcome.result.isSuccess { record.lastSuccess[name] = outcome.at }
         let event = HookSettings.Trigger.windowEnded.rawValue
-        let text = "\(name): the window ended, \(outcome.result.text): \(outcome.text)"
+        let text = "\(name): maintenance window ended (\(outcome.result.text)): \(outcome.text)"
         post(PendingHookNotification(event: event, at: outcome.at, text: text, maintenance: name, outcome: outcome))
     }
 }

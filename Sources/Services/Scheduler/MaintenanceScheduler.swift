@@ -90,12 +90,12 @@ package struct MaintenanceScheduler: Sendable {
         let due = entries.first(where: isDue)
         if let run = unfinishedRun, run.startSettings?.maintenance != nil || due != nil {
             if let requestForPerson { return CommandError(requestForPerson.description, code: .halted) }
-            let reason = run.state.isActive ? "it is still running" : "\(run.reason)\(run.outOfServiceSuffix)"
-            return CommandError("\(run.id) is not finished: \(reason)", code: .incomplete)
+            let reason = run.state.isActive ? "it is still in progress" : "\(run.reason)\(run.outOfServiceSuffix)"
+            return CommandError("\(run.id) has not finished: \(reason)", code: .incomplete)
         }
         if let due {
-            let problem = record.open[due.name]?.problem?.description ?? "its last attempt failed"
-            return CommandError("\(due.name): waiting to retry: \(problem)")
+            let problem = record.open[due.name]?.problem?.description ?? "the last attempt failed"
+            return CommandError("\(due.name) is waiting to be retried: \(problem)")
         }
         let left = record.lastOutcomes.filter { outcome in
             guard let entry = entries.first(where: { $0.name == outcome.maintenance }),
@@ -124,7 +124,7 @@ package struct MaintenanceScheduler: Sendable {
             updateWindows()
             if record.mayHaveNodesOut == true {
                 let text: LocalizableMessage =
-                    "the last run cannot be read, and its nodes may be out of service: \(error)"
+                    "cannot read the record of the last run, whose nodes may still be out of service: \(error)"
                 notifyBlocked(
                     text,
                     of: Self.generalNoticeName,
@@ -160,7 +160,7 @@ package struct MaintenanceScheduler: Sendable {
         } catch {
             try Task.checkCancellation()
             let text: LocalizableMessage =
-                "nothing can start because the maintenance state cannot be read; nodes from the last run may be out of service"
+                "the maintenance state cannot be read, so no maintenance can start. Nodes from the last run may still be out of service. Cause"
             notifyBlocked(
                 "\(text): \(error)",
                 of: Self.generalNoticeName,
@@ -180,7 +180,7 @@ package struct MaintenanceScheduler: Sendable {
         } catch {
             try Task.checkCancellation()
             notifyBlocked(
-                "nothing can start because the `maintenance` entries cannot be read: \(error)",
+                "no maintenance can start, because the `maintenance` entries cannot be read: \(error)",
                 of: Self.generalNoticeName,
                 once: "entries"
             )
@@ -216,7 +216,7 @@ package struct MaintenanceScheduler: Sendable {
     mutating func recordFailure(_ error: any Error, of run: UnattendedRunSummary) throws {
         try Task.checkCancellation()
         failure = "\(error)"
-        let text: LocalizableMessage = "\(run.id) cannot be ended: \(error)\(run.outOfServiceSuffix)"
+        let text: LocalizableMessage = "\(run.id) cannot be aborted: \(error)\(run.outOfServiceSuffix)"
         notifyBlocked(
             text,
             of: run.startSettings?.maintenance ?? Self.generalNoticeName,
@@ -226,7 +226,7 @@ package struct MaintenanceScheduler: Sendable {
     }
 
     private mutating func recordStartFailure(_ text: LocalizableMessage, of name: String) {
-        notifyBlocked("nothing could be started: \(text)", of: name, once: "failure")
+        notifyBlocked("maintenance could not start: \(text)", of: name, once: "failure")
         record.open[name]?.problem = text
     }
 

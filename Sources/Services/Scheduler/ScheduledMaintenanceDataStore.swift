@@ -51,7 +51,10 @@ extension Settings {
             entry.freezes = freezes
             if entry.windows.isEmpty { entry.windows = windows }
             if entry.windows.isEmpty {
-                throw UserError("\(source): maintenance \(entry.name): specify a window", isUsageError: true)
+                throw UserError(
+                    "\(source): `maintenance` entry \(entry.name) has no window; specify one",
+                    isUsageError: true
+                )
             }
             return try ScheduledMaintenance(entry, orderSerial: order, at: now)
         }

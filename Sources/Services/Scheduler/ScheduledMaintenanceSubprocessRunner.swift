@@ -44,7 +44,9 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
     package func clearPauseRequest() throws { try files.clearPauseRequest() }
 
     package func recordPoll(at now: Instant) {
-        do { try files.recordCheck(at: now) } catch { log("cannot record the time of this check: \(error)") }
+        do { try files.recordCheck(at: now) } catch {
+            log("cannot record the time of the last schedule check: \(error)")
+        }
     }
 
     // MARK: The record
@@ -125,8 +127,9 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
                 try usesPlaybook(run, playbookOf: entry)
             else {
                 throw UserError(
-                    "the playbook of \(summary.id) no longer matches its `maintenance` entry: continue the run with "
-                        + "`evenkeel resume --from-cluster`, or abandon it with `evenkeel abort --from-cluster`"
+                    "\(summary.id) was not resumed, because its playbook no longer matches the one set under "
+                        + "`maintenance` in the config. Resume it with `evenkeel resume --from-cluster`, or abort it "
+                        + "with `evenkeel abort --from-cluster`"
                 )
             }
             digest = playbook.digest
@@ -200,7 +203,7 @@ package struct ScheduledMaintenanceSubprocessRunner: MaintenanceSchedulerDepende
         let playbook = try chosenPlaybook(of: scheduled)
         if program.isInCluster, !playbook.hasNeededScript {
             throw UserError(
-                "\(entry.playbook) has no `needed` script: add one, because Evenkeel in a pod can lose track of which nodes are done"
+                "add a `needed` script to playbook \(entry.playbook). When Evenkeel runs in a pod, it uses that script to tell which nodes are already done if the pod is replaced"
             )
         }
         var settings = try context.settings()

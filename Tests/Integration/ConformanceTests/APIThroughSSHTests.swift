@@ -103,7 +103,7 @@ extension Conformance {
                 let machine = try IsolatedMachine(lab, scratch)
                 let settings = try scratch.text("evenkeel.yaml")
                 let cases = [
-                    (lab.kubeconfig("admin"), lab.path("nothing"), "node-1: found no \(lab.path("nothing"))"),
+                    (lab.kubeconfig("admin"), lab.path("nothing"), "node-1 has no \(lab.path("nothing"))"),
                     (
                         lab.kubeconfig("admin"), lab.kubeconfig("wrong-ca"),
                         "through node-1: the server certificate is not signed by"

@@ -29,7 +29,7 @@ extension Conformance {
                     lab.path("known_hosts")
                 )
                 #expect(
-                    found.contains("Login works on all nodes.") && found.contains("evenkeel doctor --ssh"),
+                    found.contains("SSH login succeeded on all nodes.") && found.contains("evenkeel doctor --ssh"),
                     "\(found)"
                 )
                 let health = try await type("doctor", "--ssh", "--config", settings)

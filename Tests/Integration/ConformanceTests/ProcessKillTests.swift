@@ -63,7 +63,9 @@ extension Conformance {
                 #expect(Array(journal.prefix(acknowledged.count)) == acknowledged, "seed \(seed), kill \(kill)")
                 // Skip the lines about waiting, which are printed but not journaled.
                 for line in process.lines
-                where line.contains("  node-") && !line.contains(": in progress: ") && !line.contains(" on hold: ") {
+                where line.contains("  node-") && !line.contains(": in progress: ")
+                    && !line.contains(": waiting to start ")
+                {
                     let text = line.components(separatedBy: "  ").dropFirst().joined(separator: "  ")
                     #expect(journal.contains { $0.hasSuffix(text) }, "seed \(seed), kill \(kill): \(line)")
                 }

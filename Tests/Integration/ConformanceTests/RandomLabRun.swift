@@ -184,7 +184,6 @@ struct RandomLabRun {
     /// Runs `plan`, `run` and `resume`, and keeps the files that they share.
     private struct RunDriver: Sendable {
         private let evenkeel: EvenkeelExecutable
-        private let lab: LabCluster
         private let scratch: TestTempFolder
         private let nodes: [String]
         private let maxOut: Int
@@ -201,7 +200,7 @@ struct RandomLabRun {
             _ relay: InterruptibleTCPRelay,
             _ scratch: TestTempFolder
         ) throws {
-            (self.lab, self.scratch, self.nodes, self.maxOut, self.pace) = (lab, scratch, nodes, maxOut, pace)
+            (self.scratch, self.nodes, self.maxOut, self.pace) = (scratch, nodes, maxOut, pace)
             evenkeel = try EvenkeelExecutable()
             kubeconfig = try lab.kubeconfig("admin-token", through: relay, in: scratch)
             settings = try lab.writeSettings(in: scratch)

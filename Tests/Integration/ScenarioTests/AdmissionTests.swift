@@ -129,14 +129,16 @@ private enum ResourceQuotaCases {
         for (spec, resource) in quotas {
             PlanCase("a pod stays where a quota would refuse the next one: \(spec.text)")
                 .given(limited(spec)).blocks(resource == nil ? [] : threeWorkers).of(.evictionForbidden)
-                .saying("…quota team for \(resource ?? "")…").advising("…kubectl -n shop edit resourcequota team…")
+                .saying("…ResourceQuota team for \(resource ?? "")…").advising(
+                    "…kubectl -n shop edit resourcequota team…"
+                )
         }
         // The usage of container limits is read from the quota's `status.used`.
         let limits = limited(["hard": ["limits.cpu": "3", "limits.memory": "6Gi"]])
         for (used, isExceeded) in [("4", true), ("3", false), ("2500m", false)] {
             PlanCase("a pod stays where the limits of containers exceed a quota: \(used) of 3")
                 .given(limits.with("team", "status.used", ["limits.cpu": .string(used), "limits.memory": "6Gi"]))
-                .blocks(isExceeded ? threeWorkers : []).saying("…quota team for limits.cpu…")
+                .blocks(isExceeded ? threeWorkers : []).saying("…ResourceQuota team for limits.cpu…")
         }
         PlanCase("the verifier goes by the quota too")
             .given(limited(["hard": ["pods": "2"]])).waiving(.evictionForbidden, ["shop/web"])
@@ -181,7 +183,7 @@ private enum UnavailableWebhookCases {
             "its Service mesh/inject does not exist", "reinstall the component behind Service mesh/inject"
         )
         let silences: [(situation: TestCluster, reason: String, remedy: String)] = [
-            (broken(), "no pod behind its Service mesh/inject is Ready", "wait until mesh/inject-1 is Ready"),
+            (broken(), "no pod behind its Service mesh/inject is Ready", "wait for mesh/inject-1 to become Ready"),
             (resting, "its backend Deployment mesh/inject has 0 replicas", "scale up Deployment mesh/inject"),
             (mesh.service("shop/web", ["selector": ["app": "inject"]]), gone, again), (matchedPod(), gone, again),
         ]
@@ -232,7 +234,7 @@ private enum SinglePodWebhookCases {
             .given(mesh.pods("mesh/inject", on: ["w-1"])).waiving(.evictionForbidden, ["w-1"]).reports(
                 .singleWebhookPod
             )
-            .saying("…while it moves, no pods can be created")
+            .saying("…while that pod is being rescheduled, no pods can be created")
             .given(mesh.pods("mesh/inject", on: twoWorkers)).never(.singleWebhookPod)
         let own: FakeAPIJSONValue = [["apiGroups": ["cert-manager.io"], "operations": ["*"], "resources": ["*/*"]]]
         PlanCase("a webhook for kinds of its own judges no pod and no node")
@@ -253,14 +255,15 @@ private enum SinglePodWebhookCases {
         let gate = answering("UPDATE nodes", pinned: true)
         PlanCase("who alone lets changes of nodes pass cannot wait for its own node, by no waiver either")
             .given(answering("UPDATE nodes")).only("w-1").takes(["w-1"])
-            .given(gate).only("w-1").takes([]).blocks(["w-1"]).saying("…required to uncordon nodes…").waivable(as: nil)
+            .given(gate).only("w-1").takes([]).blocks(["w-1"]).saying("…a webhook that is needed to uncordon the node…")
+            .waivable(as: nil)
             .forced(["w-1"], ["guard/hook": "w-1"]).isRefused()
             .given(gate).only("w-1").waiving(.pinnedPod, ["guard/hook"]).obstacles([.pinnedPod])
             .forced(["w-1"], ["guard/hook": "w-1"]).isRefused()
 
         // A validating webhook and a mutating webhook may have the same name.
         for (name, subject) in [
-            ("hook.example", "the webhook hook.example"), ("g.example", "2 webhooks, such as g.example"),
+            ("hook.example", "the webhook hook.example"), ("g.example", "2 webhooks (including g.example)"),
         ] {
             PlanCase("a pod that alone answers several webhooks is told of once: \(subject)")
                 .given(
@@ -278,7 +281,7 @@ private enum SinglePodWebhookCases {
                 .given(answering("CREATE pods", fields)).only("w-1").waiving(.evictionForbidden, ["w-1"]).reports(
                     .singleWebhookPod
                 )
-                .advising("…exclude the pod's own namespace…", judgesItself).saying(
+                .advising("…exclude the namespace that the webhook runs in…", judgesItself).saying(
                     stopsAll ? "…no pods can be created" : some
                 )
         }

@@ -29,7 +29,7 @@ private enum DurableFixCases {
             .given(web("ReplicationController")).only("w-1").reports(.singleReplica)
             .advising("\(twice): kubectl -n shop scale replicationcontroller web --replicas=2")
             .given(web("StatefulSet", manager: "Prometheus/k8s")).only("w-1").reports(.singleReplica)
-            .advising("\(twice), in the Prometheus k8s that manages the StatefulSet")
+            .advising("\(twice) (set the replica count in the Prometheus resource k8s, which manages the StatefulSet)")
             .given(web("ReplicationController", manager: "DeploymentConfig/k8s")).only("w-1").reports(.singleReplica)
             .advising("\(twice): kubectl -n shop scale deploymentconfig k8s --replicas=2")
 
@@ -38,7 +38,7 @@ private enum DurableFixCases {
             ("web", nil, "remove kubernetes.io/hostname from the pod's nodeSelector, if it can run elsewhere"),
             (
                 "rook-ceph-mon", "CephCluster/k8s",
-                "have the operator move the pod by changing the placement in the CephCluster k8s"
+                "change the placement settings in the CephCluster resource k8s, so that the operator moves the pod"
             ),
             (
                 "rook-ceph-osd", "CephCluster/k8s",
@@ -58,22 +58,22 @@ private enum DurableFixCases {
         PlanCase("a budget for one pod names the object that sets the replicas")
             .given(web("StatefulSet", manager: "Keycloak/login").budget("shop/web", ["minAvailable": 1])).only("w-1")
             .obstacle().advising(
-                "scale up to 2 replicas in the Keycloak login, or lower minAvailable: kubectl -n shop patch pdb web…"
+                "scale up to 2 replicas in the Keycloak resource login, or lower minAvailable: kubectl -n shop patch pdb web…"
             )
 
         let worker = web("StatefulSet").budget("shop/worker", ["maxUnavailable": 1])
         for replicas in [0, 1] {
             PlanCase("a budget without pods may be for a workload that rests: \(replicas) replicas")
                 .given(worker.controller("Deployment", "shop/worker", replicas: replicas)).reports(.emptyBudget)
-                .advising("no action is needed if the PDB is for Deployment shop/worker…", replicas == 0)
+                .advising("no action is needed if the PDB is meant for Deployment shop/worker…", replicas == 0)
         }
         let resting = TestCluster(workers: 1).controller("Deployment", "shop/search", replicas: 0)
             .controller("Deployment", "shop/worker", replicas: 0)
-        let mend = "fix its selector, or delete it"
+        let mend = "correct the PDB's selector, or delete the PDB"
         PlanCase("only a workload that the budget would select is named as the resting one")
             .given(resting.budget("shop/b", ["maxUnavailable": 1], selecting: ["app": "worker"])).reports(.emptyBudget)
             .advising(
-                "no action is needed if the PDB is for Deployment shop/worker, which has 0 replicas; otherwise \(mend)"
+                "no action is needed if the PDB is meant for Deployment shop/worker, which is scaled to 0; otherwise \(mend)"
             )
             .given(resting.budget("shop/typo", ["maxUnavailable": 1])).reports(.emptyBudget).advising(mend)
     }
@@ -118,7 +118,7 @@ private enum SingleReplicaCases {
                 .given(web).only("w-1").never(.singleReplica)
                 .reports(.singleWebhookPod).advising("…if two instances can run at once…", mayRunTwice)
                 .given(web.budget("shop/web", ["minAvailable": 1])).only("w-1")
-                .obstacle().advising("lower minAvailable to 0…", !mayRunTwice)
+                .obstacle().advising("accept an outage by lowering minAvailable to 0…", !mayRunTwice)
         }
     }
 }

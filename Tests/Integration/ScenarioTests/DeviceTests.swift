@@ -47,7 +47,10 @@ struct DeviceTests {
             PlanCase("a pod moves where a device like its own is free: \(version)")
                 .given(inference(version: version)).findsDevice(true)
                 .redirected(to: "cpu-1")
-                .isRefused(onlySaying: "wave 1: node cpu-1 has 0 gpu free, but the pods moved there request 1")
+                .isRefused(
+                    onlySaying:
+                        "wave 1: node cpu-1 has 0 gpu free, but the pods that would move to it request 1"
+                )
                 .given(inference(version: version).podWithClaim("infer-2", on: "gpu-2", [:], version)).findsDevice(
                     false
                 )
@@ -78,7 +81,7 @@ struct DeviceTests {
         let sharing = inference(["A", "A"], beside: ["A", "A"]).podWithClaim("infer-2", on: "gpu-1", device: 1)
             .with("infer-2", "status.resourceClaimStatuses", [["name": "gpu", "resourceClaimName": "infer-1-gpu"]])
         PlanCase("two pods with one claim are not proven")
-            .given(sharing).only("gpu-1").obstacle().saying("…shares its ResourceClaim…")
+            .given(sharing).only("gpu-1").obstacle().saying("…ResourceClaim … is shared with other pods…")
         let classes = inference().object("DeviceClass", "any", api: "resource.k8s.io/v1")
         PlanCase("claims of different classes share the devices that both accept")
             .given(classes.podWithClaim("other", on: "gpu-2", ["deviceClassName": "any"])).findsDevice(false)

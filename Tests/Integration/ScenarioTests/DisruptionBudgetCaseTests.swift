@@ -68,21 +68,25 @@ private enum DisruptionBudgetCases {
         let led = trio("shop/pg").pod("shop/leader", on: "w-1", of: "StatefulSet/pg", app: "leader")
         PlanCase("a budget of the primary alone expects one pod, and raising the replicas is no way out")
             .given(led.budget("shop/leader", ["minAvailable": 1])).obstacle().of(.impossibleBudget)
-            .saying("…requires 1 of 1 healthy…").advising("fail over to another pod of StatefulSet shop/pg…")
+            .saying("…(1 of 1 must be healthy…").advising(
+                "fail over to another pod of StatefulSet shop/pg…"
+            )
 
         // With a broken pod, changing only the PDB or the replicas would still allow no eviction.
         let web = three.workload("shop/web", on: twoWorkers)
         let tight = web.budget("shop/web", ["minAvailable": 2])
         let raise =
-            "scale up to 3 replicas (minReplicas, if autoscaled), or lower minAvailable: "
+            "scale up to 3 replicas (raise minReplicas if autoscaled), or lower minAvailable: "
             + #"kubectl -n shop patch pdb web -p '{"spec":{"minAvailable":1}}'"#
         PlanCase("a budget that is never enough says as well which pod is broken")
-            .given(tight).obstacle().of(.impossibleBudget).saying("…never allows eviction").advising(raise)
+            .given(tight).obstacle().of(.impossibleBudget).saying("…never allows an eviction (2 of 2 must be healthy)")
+            .advising(raise)
             .given(tight.with("web-2", "status.conditions", [SpecBuilder.ready("False")])).obstacle().of(
                 .impossibleBudget
             )
-            .saying("…never allows eviction, and shop/web-2 is not Ready").advising(
-                "get its pods ready, then \(raise)"
+            .saying("…never allows an eviction (2 of 2 must be healthy); in addition, shop/web-2 is not Ready")
+            .advising(
+                "get the pods back to Ready, then \(raise)"
             )
 
         let shares: [FakeAPIJSONValue] = [["maxUnavailable": 1], ["maxUnavailable": "25%"], ["minAvailable": "50%"]]
@@ -148,7 +152,7 @@ private enum OperatorManagedPDBCases {
     static let conditions: [(labels: [String: String], end: String)] = [
         (["elasticsearch.k8s.elastic.co/cluster-name": "x"], "Elasticsearch is green"),
         (["app": "rook-ceph-mon"], "all Ceph monitors are in quorum"),
-        (["cluster-name": "x", "critical-operation": "true"], "that label is removed from the pods"),
+        (["cluster-name": "x", "critical-operation": "true"], "the critical-operation label is removed from the pods"),
     ]
 
     /// Pods with these labels, under a PDB that requires all of them.
@@ -176,7 +180,7 @@ private enum OperatorManagedPDBCases {
             PlanCase("an operator that is nowhere in the cluster is missed: \(name)")
                 .given(primary.pod("system/\(name)-1", on: "w-3", app: "o")).reports(.operatorBudget)
                 .withSeverity(isThere ? .note : .warning).saying(
-                    "…; but the cluster has no CloudNativePG pod",
+                    "…; the drain may hang, because the cluster has no CloudNativePG pod to do that",
                     !isThere
                 )
         }

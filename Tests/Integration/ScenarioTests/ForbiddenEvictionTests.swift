@@ -181,7 +181,7 @@ private enum PodRecreationCases {
         PlanCase("a stateful set that makes pods in their order makes none after a broken one")
             .given(set.with("x", "spec.podManagementPolicy", "OrderedReady")).defaultBudget(.count(2))
             .waiving(.lostMajority, ["db/x"]).blocks(["w-3"])
-            .advising("wait until db/x-1 is Ready, and fix it if it does not recover")
+            .advising("wait for db/x-1 to become Ready, or fix it if it does not recover")
             .given(set.with("x", "spec.podManagementPolicy", "Parallel")).defaultBudget(.count(2))
             .waiving(.lostMajority, ["db/x"]).obstacles([])
         let machines: [(state: String, lastReport: FakeAPIJSONValue, clue: String?)] = [
@@ -268,7 +268,7 @@ private enum SlowShutdownCases {
                 "pods that wait for each other's end may take too long together: \(allowed) of a \(kind) at a time"
             )
             .given(pair).only("w-1").defaultBudget(.count(allowed))
-            .obstacles(isLong ? [.slowShutdown] : []).saying("…may take 40 min to shut down…")
+            .obstacles(isLong ? [.slowShutdown] : []).saying("…may take 40 min in total to shut down…")
         }
 
         let clues: [(finalizers: FakeAPIJSONValue, clue: String)] = [

@@ -69,7 +69,7 @@ private enum OperatingSystemCases {
             .moves(to: ["lin-2"]).redirected(to: "win-1").isRefused()
         let tainted = linux.with("win-1", "spec.taints", [["key": "os", "value": "windows", "effect": "NoSchedule"]])
         PlanCase("a pod that may start on a wrong node does not wait for its own")
-            .given(linux).only("lin-1").obstacle().saying("…cannot wait for lin-1…")
+            .given(linux).only("lin-1").obstacle().saying("…cannot be rescheduled onto lin-1…")
             .advising("…kubernetes.io/os=linux…")
             .given(choosing, tainted).only("lin-1").moves(to: ["lin-1"]).never(.wrongNode)
         PlanCase("a plan warns once of a workload whose pods may start on a wrong node")
@@ -100,7 +100,7 @@ private enum OperatingSystemCases {
         PlanCase("a selector is no advice for pods that could not wait for their node with it either")
             .given(pair.budget("shop/iis", ["maxUnavailable": 1])).removing("win-1")
             .requesting { $0.campaign.awaitsUncordon = true }
-            .blocks(["win-1", "win-1"]).saying("…cannot wait for win-1…").advising(another)
+            .blocks(["win-1", "win-1"]).saying("…cannot be rescheduled onto win-1…").advising(another)
         let builds: [(own: String, other: String, runs: Bool)] = [
             ("10.0.20348", "10.0.26100", true), ("10.0.26100", "10.0.20348", false),
             ("10.0.17763", "10.0.26100", false), ("10.0.20348", "10.0.17763", false),
@@ -149,7 +149,7 @@ private enum NeverPulledImageCases {
             .given(camera(listed: full).nodes(["w-3"], status: images([full]))).removing("w-1").moves(to: ["w-3"])
             .reports(.wrongNode).saying("…w-2…").redirected(to: "w-2").isRefused()
         PlanCase("a pod does not wait for its node while the scheduler may put it where its image is not")
-            .given(camera()).only("w-1").obstacle().saying("…cannot wait for w-1…")
+            .given(camera()).only("w-1").obstacle().saying("…cannot be rescheduled onto w-1…")
             .advising("…load the image cam:1 on w-2…")
         let many = (1...50).map { "other:\($0)" }
         PlanCase("an image counts as there where it can be pulled, or where nobody can tell")

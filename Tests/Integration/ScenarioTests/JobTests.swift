@@ -93,7 +93,7 @@ private enum JobFailureCases {
         for (lost, isEnd) in [("", false), ("1,4-6", true)] {
             PlanCase("one lost index more may be the end of the whole Job: [\(lost)]")
                 .given(job(fragile, status: ["failedIndexes": .string(lost)])).obstacles([.evictionForbidden])
-                .saying("…the whole Job (maxFailedIndexes 4)…", isEnd)
+                .saying("…with maxFailedIndexes set to 4, the whole Job…", isEnd)
         }
         for condition in ["SuccessCriteriaMet", "FailureTarget"] {
             PlanCase("a Job whose end is decided has nothing to lose: \(condition)")
@@ -106,7 +106,7 @@ private enum JobFailureCases {
         // Most Jobs finish by themselves before the last waves.
         PlanCase("a Job that all evictions of a plan together would end is told, and keeps no node")
             .given(job(["backoffLimit": 3], status: ["failed": 1], nodes: 5, pods: 4)).takes(count: 5)
-            .reports(.evictionForbidden, times: 1).withSeverity(.warning).saying("…allows only 2 more failures…")
+            .reports(.evictionForbidden, times: 1).withSeverity(.warning).saying("…tolerates only 2 more failures…")
             .advising("…kubectl -n shop patch job etl -p…")
             .given(job(["backoffLimit": 20], nodes: 5, pods: 4)).never(.evictionForbidden)
         // Without a spare node, the first evicted pod is evicted a second time.
@@ -120,8 +120,11 @@ private enum JobFailureCases {
         }
         let bearing = job(["backoffLimit": 1], pods: 2)
         let late: [(situation: TestCluster, harm: String?)] = [
-            (job(["backoffLimit": 0], pods: 2), "its Job would fail permanently"), (bearing, nil),
-            (job(policy(rule("FailJob", "NotIn", 42)), pods: 2), "its whole Job would fail"),
+            (
+                job(["backoffLimit": 0], pods: 2),
+                "that would fail this Job permanently, because it has no retries left (backoffLimit 0)"
+            ), (bearing, nil),
+            (job(policy(rule("FailJob", "NotIn", 42)), pods: 2), "an eviction would fail its whole Job"),
             (
                 bearing.budget("shop/etl", ["maxUnavailable": 0]),
                 "PDB shop/etl (maxUnavailable 0) would block the eviction"
@@ -130,7 +133,9 @@ private enum JobFailureCases {
         for (situation, harm) in late {
             PlanCase("a plan that waits for a Job tells what comes of it if the Job takes longer: \(harm ?? "nothing")")
                 .given(situation).waitingForJobs().takes(count: 3).warns(.evictionForbidden, times: harm == nil ? 0 : 1)
-                .saying("shop/etl-1: the drain waits 30 min for it to finish, then evicts it: \(harm ?? "")…")
+                .saying(
+                    "shop/etl-1: the drain evicts a Job pod if it has not finished within 30 min: \(harm ?? "")…"
+                )
         }
         let doomed = job(["backoffLimit": 0], nodes: 2, pods: 2)
         PlanCase("by a waiver the Job ends, and the plan tells it")

@@ -52,7 +52,9 @@ private enum PodDataCases {
         let inEmptyDir = database(in: ["emptyDir": [:]])
         PlanCase("a database in an emptyDir blocks only its own node")
             .given(inEmptyDir).takes(inAnyOrder: ["w-2", "w-3"]).obstacles([.emptyDirectory]).waivable(as: "shop/db")
-            .forced(["w-1"], ["shop/db-0": "w-2"]).isRefused(onlySaying: "…loses the data in /var/lib/postgresql/data…")
+            .forced(["w-1"], ["shop/db-0": "w-2"]).isRefused(
+                onlySaying: "…will lose the data in /var/lib/postgresql/data…"
+            )
             .given(inEmptyDir).removing("w-1").obstacles([.emptyDirectory])
         PlanCase("a waiver names the workload, or --delete-emptydir-data all of them, but not the node")
             .given(inEmptyDir).waiving(.emptyDirectory, ["shop/db"]).takes(count: 3).unwaived().isRefused()
@@ -63,7 +65,9 @@ private enum PodDataCases {
             .requesting { $0.policy.waivers = [.deletingEmptyDirData(from: $0.now)] }.obstacles([.localData])
         PlanCase("the hostPath of equal replicas blocks only a node that leaves for good")
             .given(uploads).obstacles([])
-            .given(uploads).removing("w-1").obstacles([.localData]).saying("…/srv/uploads is lost with w-1")
+            .given(uploads).removing("w-1").obstacles([.localData]).saying(
+                "…/srv/uploads will be lost when w-1 is removed"
+            )
         PlanCase("a generic ephemeral volume is lost like an emptyDir")
             .given(database(in: ["ephemeral": [:]]).volume("disk").claim("shop/db-0-data", to: "disk"))
             .obstacles([.emptyDirectory])
@@ -71,7 +75,7 @@ private enum PodDataCases {
             .given(database(in: ["emptyDir": [:]], at: "/tmp"), inEmptyDir.with("db-0", "status", ["phase": "Pending"]))
             .obstacles([])
         PlanCase("a drain does not start another image of a database")
-            .given(updated(to: "postgres:17")).only("w-1").obstacles([.otherImage]).saying("…postgres:16…postgres:17")
+            .given(updated(to: "postgres:17")).only("w-1").obstacles([.otherImage]).saying("…postgres:16…postgres:17…")
             .forced(["w-1"], ["shop/db-0": "w-2"]).isRefused()
             .given(updated(to: "postgres:17")).only("w-1").waiving(.otherImage, ["shop/db"]).takes(["w-1"])
         PlanCase("a new revision with the same image, or without data, is only a warning")
@@ -95,7 +99,7 @@ private enum NodeDataCases {
         let logical = idle(SpecBuilder.disk().and(SpecBuilder.reached(from: ["w-1"], by: "topology.example/node")))
         PlanCase("a node does not leave for good with a volume that no pod uses")
             .given(local, logical).removing("w-1").obstacles([.localData]).waivable(as: "shop/archive")
-            .forced(["w-1"]).isRefused(onlySaying: "…the data of PVC shop/archive…")
+            .forced(["w-1"]).isRefused(onlySaying: "…the data in PVC shop/archive…")
             .given(local).removing("w-1").waiving(.localData, ["shop/archive"]).takes(["w-1"])
         PlanCase("a released volume still has its data")
             .given(local.without("PersistentVolumeClaim").with("disk", "status.phase", "Released"))
@@ -110,7 +114,7 @@ private enum NodeDataCases {
         let runner = TestCluster(workers: 2)
             .pod("evenkeel/evenkeel-1", on: "w-1", pinned: true, labels: ["evenkeel.io/runner": "true"])
         PlanCase("Evenkeel's own pod does not wait for its node, because nobody would uncordon that")
-            .given(runner).takes(["w-2"]).obstacle(on: "w-1", saying: "…it runs Evenkeel…")
+            .given(runner).takes(["w-2"]).obstacle(on: "w-1", saying: "…because it runs Evenkeel, which must stay up…")
     }
 }
 

@@ -207,8 +207,8 @@ private enum EtcdQuorumCases {
                     .staticPods("etcd-manager-events", on: abc, broken: "c")
             )
             .inCluster { $0.controlPlane.members.values.allSatisfy { $0 == .healthy } }.takes(["c"])
-            .obstacle(on: "a").saying("…only 1 of 3 members of the events etcd…").forced(["a"])
-            .isRefused(for: noMajority(of: "the events etcd"))
+            .obstacle(on: "a").saying("…only 1 of 3 events etcd members…").forced(["a"])
+            .isRefused(for: noMajority(of: "events etcd"))
         for reason in ["Unhealthy", "MemberIsLearner"] {
             PlanCase("a member of etcd without a vote keeps the others in service: \(reason)")
                 .given(servers(withoutVote: .string(reason))).takes(["c"])
@@ -217,7 +217,7 @@ private enum EtcdQuorumCases {
         }
         PlanCase("a server that etcd does not list is no member")
             .given(servers(withoutVote: "NotAMember")).members(["a", "b"]).servers(abc)
-            .finds { $0.node == "a" && $0.message.hasPrefix("the cluster has 2 etcd nodes") }
+            .finds { $0.node == "a" && $0.message.hasPrefix("the cluster has only 2 etcd nodes") }
         // MicroK8s stores its state in dqlite, which has three voters. If a voter goes down, another node becomes a
         // voter.
         let micro = TestCluster()
@@ -226,7 +226,7 @@ private enum EtcdQuorumCases {
         PlanCase("of a control plane of MicroK8s two nodes must stay")
             .given(micro).takes(inAnyOrder: abc).blocks(["d"])
             .given(micro.with("c", "status.conditions", [SpecBuilder.ready("False")])).takes([])
-            .obstacle(saying: "…only 1 of 4 members of dqlite…")
+            .obstacle(saying: "…only 1 of 4 dqlite members…")
 
         // k3s and RKE2 remove the etcd member when the Node object is deleted.
         for (version, system, command) in installers {

@@ -23,7 +23,7 @@ private enum OneNodeCases {
 
     @PlanCases static var budgets: [PlanCase] {
         PlanCase("each PDB is one obstacle, and names its waiver")
-            .given(shop).takes([]).obstacles([.oneNodeBudget, .oneNodeBudget]).saying("…3 pods must be down…")
+            .given(shop).takes([]).obstacles([.oneNodeBudget, .oneNodeBudget]).saying("…takes down 3 pods…")
             .given(web).obstacles([.oneNodeBudget]).waivable(as: "shop/web")
         PlanCase("a waiver for one PDB leaves the other")
             .given(shop).waiving(.oneNodeBudget, ["shop/web"]).obstacles([.oneNodeBudget]).waivable(as: "shop/db")
@@ -41,7 +41,7 @@ private enum OneNodeCases {
             .given(single.nodes(["w-2"])).waiving(.oneNodeBudget, ["shop/web", "w-1"]).obstacles([.impossibleBudget])
         PlanCase("the plan says for how long the API may be down")
             .given(TestCluster().nodes(["cp-1"], labels: ["node-role.kubernetes.io/control-plane": ""]))
-            .warns(.controlPlaneQuorum).saying("cp-1 is the only node: …down for 2 min 30 s to 13 min, and the API…")
+            .warns(.controlPlaneQuorum).saying("cp-1 is the only node, so …down for 2 min 30 s to 13 min, and the API…")
     }
 
     static func guarded(_ request: String, _ fields: FakeAPIJSONValue = [:]) -> TestCluster {
@@ -50,7 +50,8 @@ private enum OneNodeCases {
     }
 
     static let effects = [
-        ("CREATE pods", "its replacement pod cannot be created"), ("UPDATE nodes", "the node cannot be uncordoned"),
+        ("CREATE pods", "the API server refuses to create the replacement pod"),
+        ("UPDATE nodes", "the node cannot be uncordoned"),
         ("CREATE pods/binding", "no pods can be scheduled"),
         ("CREATE pods/eviction", "no other pods can be evicted"),
     ]
@@ -58,7 +59,7 @@ private enum OneNodeCases {
     @PlanCases static var webhooks: [PlanCase] {
         for (request, effect) in effects {
             PlanCase("a webhook for \(request) is an obstacle")
-                .given(guarded(request)).obstacles([.evictionForbidden]).saying("…once it is evicted, \(effect)")
+                .given(guarded(request)).obstacles([.evictionForbidden]).saying("…without that webhook, \(effect)")
                 .given(guarded(request, ["failurePolicy": "Ignore"])).takes(["w-1"])
         }
         PlanCase("a webhook that leaves its own pods alone is no obstacle")

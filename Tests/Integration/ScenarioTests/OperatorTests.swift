@@ -37,7 +37,7 @@ private enum LonghornCases {
             .takes(count: 3).never(.unknownController)
         PlanCase("a volume with one replica may keep its node in service")
             .given(database(replicas: 1)).obstacles([])
-            .warns(.notChecked, times: 1).saying("…PVC db/data was created with 1 replica…")
+            .warns(.notChecked, times: 1).saying("…PVC db/data was created with only 1 replica…")
             .given(database(replicas: 3)).obstacles([]).warns(.notChecked, times: 0)
         // If all replicas of a volume were on cordoned nodes, Longhorn would remove none of their PDBs.
         for (replicas, maxOut) in [(1, 1), (2, 1), (3, 2)] {
@@ -126,7 +126,7 @@ private enum KubeVirtCases {
                 quick.instance("erp", "None"),
                 quickAndTied.instance("erp", "LiveMigrateIfPossible", isMigratable: false)
             )
-            .only("w-1").obstacles([]).moves(to: ["w-2"]).warns(.singleReplica).saying("…instead of migrating it…")
+            .only("w-1").obstacles([]).moves(to: ["w-2"]).warns(.singleReplica).saying("…instead of live-migrating it…")
         PlanCase("a machine that its instance migrates has no outage, and its shutdown takes no time")
             .given(shared.instance("erp", "LiveMigrate"), shared.instance("erp", "LiveMigrateIfPossible"))
             .only("w-1").takes(["w-1"]).never(.singleReplica, .notChecked, .slowShutdown)

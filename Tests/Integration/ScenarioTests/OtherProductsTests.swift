@@ -107,7 +107,7 @@ private enum DataCases {
         for name in ["glusterfs", "seaweedfs-volume"] {
             PlanCase("a replaced node takes its copies with it: \(name)")
                 .given(TestCluster(workers: 3).workload("storage/\(name)", on: ["w-1", "w-2"], of: "DaemonSet"))
-                .removing("w-1").obstacles([.localData]).saying("w-1 is being removed…")
+                .removing("w-1").obstacles([.localData]).saying("removing w-1 would destroy the data replicas…")
         }
         let data = TestCluster(workers: 3)
         for owner in ["OpenSearchCluster/logs", "ClickHouseInstallation/events"] {
@@ -159,7 +159,7 @@ private enum AddressCases {
                 .given(TestCluster.withServers(3).lease(lease, heldBy: "w-1")).holds { $0.nodes.last == "w-1" }
             PlanCase("a holder loses its Lease with the only API server: \(lease)")
                 .given(TestCluster.withServers(1).lease(lease, heldBy: "w-2")).warns(.leaseHolder)
-                .saying("w-2 loses Lease…")
+                .saying("w-2 cannot renew Lease…")
         }
     }
 }
@@ -216,12 +216,12 @@ private enum NextPodCases {
                 jobSet(["action": "RestartJobSetAndIgnoreMaxRestarts"], restarts: 2),
                 jobSet(["action": "FailJobSet", "targetReplicatedJobs": ["other"]])
             )
-            .canLeave().warns(.jobRunning).saying("each drain restarts all of JobSet ml/train…")
+            .canLeave().warns(.jobRunning).saying("each drain restarts the whole JobSet ml/train…")
         PlanCase("a Job is lost if its JobSet fails with it")
             .given(jobSet(restarts: 2), jobSet(["action": "FailJobSet", "targetReplicatedJobs": ["lead"]]))
             .canLeave(false).obstacle(saying: "…fail permanently…")
         PlanCase("an unread JobSet is named as that").given(job).canLeave(false).obstacle(
-            saying: "…could not check whether … would restart"
+            saying: "…could not read … to check whether it would restart the Job"
         )
     }
 }
@@ -248,7 +248,9 @@ private enum PresentStateCases {
             let waiting = cordoned.pod("video/encoder-1", on: "", ready: false, spec: place)
                 .with("encoder-1", "spec.nodeName", nil).with("encoder-1", "status.phase", "Pending")
             PlanCase("a Pending pod that only a cordoned node fits is told as that")
-                .given(waiting).only("w-1").warns(.pendingPods).saying("…is waiting for w-3…")
+                .given(waiting).only("w-1").warns(.pendingPods).saying(
+                    "…is Pending and will stay down, because it needs w-3…"
+                )
         }
         for (suffix, image) in [
             ("+rke2r1", "rancher/hardened-coredns:v1.12.1-build1"), ("+k0s", "quay.io/k0sproject/coredns:1.12.1"),
@@ -261,6 +263,8 @@ private enum PresentStateCases {
         let old = TestCluster.withServers(3, version: "v1.23.17", role: "master")
         let user = old.pod("net/speaker-1", on: "cp-1", spec: ["nodeSelector": ["node-role.kubernetes.io/master": ""]])
         PlanCase("a label that the nodes lose is told, with and without a pod that uses it")
-            .given(old, user).upgrade(to: "v1.24.17").finds { $0.message.hasPrefix("anything that selects") }
+            .given(old, user).upgrade(to: "v1.24.17").finds {
+                $0.message.hasPrefix("objects or tools may select nodes by the label")
+            }
     }
 }

@@ -33,7 +33,10 @@ private enum PodTemplateCases {
             PlanCase("a pod that was resized in place comes back as its template says: \(kind)")
                 .given(cache(kind, template: "6")).canLeave(false).obstacle().of(.noCapacity).saying("…6 cores…")
                 .forced(["w-1"], ["shop/cache-0": "w-2"])
-                .isRefused(onlySaying: "wave 1: node w-2 has 4000 cpu free, but the pods moved there request 6000")
+                .isRefused(
+                    onlySaying:
+                        "wave 1: node w-2 has 4000 cpu free, but the pods that would move to it request 6000"
+                )
                 .given(cache(kind, cpu: "6", template: "1")).removing("w-1").moves(to: ["w-2"])
         }
         let resized = { (key: String, now: String, next: String) in
@@ -45,7 +48,9 @@ private enum PodTemplateCases {
         }
         for key in ["limits", "requests"] {
             PlanCase("a pod that comes back with less memory gets a warning: \(key)")
-                .given(resized(key, "2Gi", "1Gi")).warns(.smallerPod).saying("…has 2 GiB of memory, but gets 1 GiB…")
+                .given(resized(key, "2Gi", "1Gi")).warns(.smallerPod).saying(
+                    "…has 2 GiB of memory, but its replacement would get 1 GiB…"
+                )
                 .given(resized(key, "1Gi", "2Gi"), resized(key, "1Gi", "1Gi")).never(.smallerPod)
                 .given(resized(key, "2Gi", "1Gi").with("cache-0", "metadata.generation", 1)).never(.smallerPod)
         }
@@ -55,7 +60,7 @@ private enum PodTemplateCases {
         }
         PlanCase("a pod whose template has another tag gets a warning, and one whose registry was rewritten gets none")
             .given(images("db:7.2.9", "db:7.2.1")).warns(.otherImage).saying(
-                "…db:7.2.9, but its replacement pod gets db:7.2.1"
+                "…db:7.2.9, but its replacement pod would run db:7.2.1"
             )
             .given(
                 images("mirror:5000/db:7@sha256:ab", "db:7"),

@@ -98,8 +98,10 @@ private enum PreemptionCases {
         let high: FakeAPIJSONValue = ["priority": 1000]
         PlanCase("the plan names the pods that the scheduler may delete for one that waits")
             .given(full(high)).only("w-1").takes(["w-1"]).reports(.preemption, times: 1).withSeverity(.warning)
-            .saying("data/db-1 may preempt ReplicaSet shop/api on w-2 while w-1 is unavailable…")
-            .saying("…as few as 0 of 2 pods may remain; the PDB does not prevent this")
+            .saying(
+                "data/db-1 may preempt the lower-priority ReplicaSet shop/api on w-2 while w-1 is unavailable…"
+            )
+            .saying("…leaving as few as 0 of that workload's 2 pods running; PDBs do not prevent preemption")
         let (meek, pinned) = (high.and(["preemptionPolicy": "Never"]), high.and(SpecBuilder.pinned(to: "w-1")))
         PlanCase("a pod that can take nobody's room is no danger, nor is one of the same priority")
             .given(full([:]), full(meek), full(pinned), full(high, apiPriority: 1000))
@@ -108,7 +110,7 @@ private enum PreemptionCases {
         for (rank, situation) in [("lower", reserved(against: 0)), ("the same", reserved(against: 10))] {
             PlanCase("a pod does not get the room that is kept for another one: its rank is \(rank)")
                 .given(situation).removing("w-1").waves([]).obstacles([.noCapacity])
-                .saying("…w-2, is short by 2 cores (the scheduler reserves capacity there for shop/urgent)…")
+                .saying("…w-2, is 2 cores short because capacity there is reserved for shop/urgent…")
                 .given(situation.with("urgent", "status.nominatedNodeName", nil)).removing("w-1")
                 .verified(on: situation).isRefused(onlySaying: "…node w-2 has 0 cpu free…")
         }
@@ -144,7 +146,7 @@ private enum RareSchedulingRuleCases {
             .reports(.otherScheduler).withSeverity(.warning).saying("…volcano…")
         PlanCase("nobody is asked to check the scheduler of a provider")
             .given(web(["schedulerName": "gke.io/optimize-utilization-scheduler"])).removing("new").waves(count: 1)
-            .reports(.otherScheduler).withSeverity(.note).advising("nothing to do")
+            .reports(.otherScheduler).withSeverity(.note).advising("no action is needed")
 
         let training = TestCluster(workers: 3).object("PodGroup", "ai/train", api: "scheduling.k8s.io/v1beta1")
             .pods("ai/train", on: twoWorkers, of: "Job", spec: ["schedulingGroup": ["podGroupName": "train"]])
@@ -157,7 +159,7 @@ private enum RareSchedulingRuleCases {
             $0.pod($1.0, on: $1.1, of: "StatefulSet", app: "llm", labels: labels)
         }
         PlanCase("a leader and its workers are one group, in whatever stateful sets they are")
-            .given(group).reports(.podGroup, times: 1).saying("…group ai/llm-0: evicting it may stop all 3 pods…")
+            .given(group).reports(.podGroup, times: 1).saying("…group ai/llm-0, so evicting it may stop all 3 pods…")
     }
 }
 

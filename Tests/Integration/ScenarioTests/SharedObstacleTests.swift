@@ -39,7 +39,9 @@ struct SharedObstacleTests {
         )
         PlanCase("a trial leaves etcd alone, and warns of what finishing it needs")
             .given(cluster(at: "1.33.4")).only("cp-1", "cp-2", "cp-3").requesting { $0.campaign.trialPhase = trial }
-            .takes(count: 3).warns(.versionNote, times: 1).saying("…`run --finish-upgrade` requires the fix…\(fact)")
+            .takes(count: 3).warns(.versionNote, times: 1).saying(
+                "…`run --finish-upgrade` will require a fix…\(fact)"
+            )
             .given(cluster(at: "1.33.4")).only("cp-1", "cp-2", "cp-3").requesting { $0.campaign.trialPhase = trial }
             .waiving(.versionNote, [fact]).takes(count: 3).never(.expiredWaiver)
         let gate = "UserNamespacesPodSecurityStandards"

@@ -48,7 +48,8 @@ extension Cluster {
         var cluster = self
         let words = fix.split(separator: " ").map { $0.trimmingCharacters(in: [",", ":", ";"]) }
         func pod(at index: Int) -> Pod? { words.count > index ? PodID(words[index]).flatMap(cluster.pod) : nil }
-        if fix.hasPrefix("wait ") || fix.hasPrefix("fix "), let named = pod(at: fix.hasPrefix("wait") ? 2 : 1) {
+        let isRepair = fix.hasPrefix("fix ") || fix.hasPrefix("repair ")
+        if fix.hasPrefix("wait ") || isRepair, let named = pod(at: fix.hasPrefix("wait") ? 2 : 1) {
             for var pod in cluster.pods where pod.id == named.id || pod.workload == named.workload && !pod.isFinished {
                 (pod.ready, pod.phase) = (true, .running)
                 cluster.apply(.pod(pod))
@@ -59,7 +60,7 @@ extension Cluster {
             }
             return cluster
         }
-        if fix.hasPrefix("fix ") || fix.hasPrefix("return "), words.count > 1, var node = cluster.node(words[1]) {
+        if isRepair || fix.hasPrefix("return "), words.count > 1, var node = cluster.node(words[1]) {
             (node.ready, node.unschedulable) = (true, false)
             node.taints.removeAll { $0.key.hasPrefix("node.kubernetes.io/") }
             cluster.apply(.node(node))

@@ -188,7 +188,7 @@ private enum KubeletVersionSkewCases {
             .given(old).upgrade(to: "1.35.6").only("cp-1", "w-1").takes(["cp-1", "w-1"]).obstacles([])
         PlanCase("the next minor waits for an old kubelet that runs")
             .given(old).upgrade(to: "1.36.1").only("cp-1", "w-1").waves([])
-            .obstacle(saying: "…w-old at v1.31.2 is too far behind v1.36.1…")
+            .obstacle(saying: "…w-old runs v1.31.2, which is too far behind v1.36.1…")
         PlanCase("a machine that is down holds nobody up, and is told with a way to be rid of it")
             .given(old.with("w-old", "status.conditions", [SpecBuilder.ready("Unknown")])).upgrade(to: "1.36.1")
             .takes(["cp-1", "w-1"]).obstacles([.nodeNotReady]).on("w-old")
@@ -249,7 +249,7 @@ private enum ReleaseNoteCases {
                 "the notes of a version are told where a node concerns them: \(containerd) on \(system) to \(wanted)"
             )
             .given(TestCluster().nodes(["w-1"], status: ["nodeInfo": FakeAPIJSONValue(info)])).upgrade(to: wanted)
-            .reports(.versionNote, times: note == nil ? 0 : 1).saying("…as of \(note ?? ""), the kubelet…")
+            .reports(.versionNote, times: note == nil ? 0 : 1).saying("…as of Kubernetes \(note ?? ""), the kubelet…")
         }
         for (releases, present, wanted, blocked) in members {
             let stores = TestCluster().nodes(controlPlane, labels: TestLabels.controlPlane, version: "v\(present)")
@@ -269,11 +269,13 @@ private enum ReleaseNoteCases {
         PlanCase("a manifest in a version of the API that the upgrade removes is named")
             .given(applied).upgrade(to: "1.25.1").reports(.removedAPI, times: 2)
             .saying("…Kubernetes 1.25 no longer serves…")
-            .finds { $0.message.hasPrefix("PodDisruptionBudget shop/web was written as policy/v1beta1") }
+            .finds {
+                $0.message.hasPrefix("the object PodDisruptionBudget shop/web was last written through policy/v1beta1")
+            }
         let users = [
             ("PersistentVolume media", "cephfs"), ("PersistentVolume music", "cephfs"), ("pod shop/db-0", "rbd"),
         ]
-        let messages = users.map { "\($0) uses volume type \($1), which Kubernetes 1.31 does not mount" }
+        let messages = users.map { "\($0) uses volume type \($1), which Kubernetes 1.31 cannot mount" }
         PlanCase("volumes that no node mounts after the upgrade are named")
             .given(ceph(at: "v1.30.8")).upgrade(to: "1.31.1").reports(.removedVolume, times: 3)
             .then { $0.expect("messages", $0.findings.map(\.message), messages) }

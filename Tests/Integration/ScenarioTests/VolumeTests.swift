@@ -94,7 +94,7 @@ private enum VolumeAttachmentCases {
         PlanCase("a pod waits for its node where the driver of its volume has registered on no other")
             .given(single.with("w-2", "spec.drivers", []).with("w-3", "spec.drivers", [])).only("w-1").moves(to: ["w-1"]
             )
-            .reports(.volume).saying("…is not registered on any of them…")
+            .reports(.volume).saying("…none of them has the volume driver … registered…")
             .redirected(to: "w-2").isRefused(at: "w-2", .volumeLimit(driver: csi, volumes: 1, limit: 0))
         let local = single.with("pv-0", "spec", adding: SpecBuilder.reached(from: ["w-1"]))
         PlanCase("a volume that was made for one pod alone ties nobody to its place")
@@ -240,7 +240,7 @@ private enum VolumeProvisioningCases {
             }
         PlanCase("where no node has the room, driver and size are named")
             .given(lvm(free: [5, 20, 20])).canLeave(false).obstacles([.noCapacity])
-            .saying("…requests 100 GiB of \(room)…is short by 80 GiB…")
+            .saying("…requests 100 GiB of \(room)…is 80 GiB of \(room) short…")
         PlanCase("new volumes add up")
             .given(lvm(free: [0, 150, 150], podsOn: ["w-1", "w-1"])).removing("w-1").moves(to: ["w-2", "w-3"])
             .given(lvm(free: [0, 150, 20], podsOn: ["w-1", "w-1"])).canLeave(false)
@@ -350,7 +350,7 @@ private enum DataLossCases {
                 folder("/srv/mysql", "Directory"),
                 folder("/srv/mysql", "DirectoryOrCreate")
             )
-            .obstacles([.localData]).on("w-1").saying("…data in /srv/mysql on its node…")
+            .obstacles([.localData]).on("w-1").saying("…data in /srv/mysql on its current node…")
             .given(folder("/srv/mysql", "")).waiving(.localData, ["shop/db"]).obstacles([])
             .reports(.singleReplica).advising("…would not share the volume's data…").advising("…replicas…", false)
         for (path, type) in harmless {

@@ -63,7 +63,7 @@ private enum WaitForNodeCases {
             .pods("shop/web", on: ["w-1", "w-1", "w-2", "w-3"], spec: SpecBuilder.spread("web"))
         PlanCase("the last pod of a node waits for it where its spread leaves no other place")
             .given(four).only("w-1").obstacles([]).holds { $0.moves.count { $0.to == "w-1" } == 1 }
-            .reports(.topologySpread).saying("…it waits for w-1…")
+            .reports(.topologySpread).saying("…it must wait for w-1 to return…")
         // The search finds out late that `x2-0` may have to wait. It then restarts from the pod's current node.
         let tainted = TestCluster(workers: 3)
             .with("w-2", "spec.taints", [["key": "dedicated", "value": "x", "effect": "NoSchedule"]])
@@ -133,7 +133,7 @@ private enum BlockedNodeCases {
                 .given(situation).takes(count: 3)
                 .given(cordoned).obstacles([.externalCordon]).takes(inAnyOrder: ["w-2", "w-3"])
                 .given(cordoned).waiving(.externalCordon, ["w-1"]).obstacles([rule]).waivable(as: nil)
-                .saying("…it cannot wait for w-1, which stays cordoned")
+                .saying("…it also cannot be rescheduled onto w-1, which stays cordoned")
         }
         // With a second GPU node, the user could free that GPU or add one, so the pod does not wait.
         PlanCase("the only pod of a workload waits for the only node with a GPU")
@@ -161,13 +161,13 @@ private enum BlockedNodeCases {
             .given(stores(["w-1", "w-1", "w-2", "w-2", "w-3"])).waves(ofSizes: [1, 1, 1])
             .given(stores(["w-1", "w-1", "w-2", "w-3"])).takes(inAnyOrder: ["w-2", "w-3"])
             .obstacles(only: [.volume, .lostMajority]).finds { $0.severity == .obstacle && $0.rule == .volume }
-            .saying("…Evenkeel's own limit for StatefulSet shop/db allows 1 unavailable…")
+            .saying("…Evenkeel's default budget for StatefulSet shop/db allows only 1 unavailable…")
             .forced(["w-1"], ["shop/db-0": "w-1", "shop/db-1": "w-1"]).isRefused()
 
         // A pod without a controller also blocks the node.
         let two = database(on: ["w-1", "w-1", "w-2"], pinned: true)
         PlanCase("pods that their PDB lets wait only one by one are told of at once, whatever else keeps the node")
-            .given(two).obstacle(saying: "…shop/db allows 1 unavailable at a time, but 2 would be down…")
+            .given(two).obstacle(saying: "…shop/db allows only 1 unavailable at a time and 2 pods would be down…")
             .obstacles([.pinnedPod, .pinnedPod, .lostMajority])
             .then { outcome in
                 let all = try two.pod("shop/debug", on: "w-1", of: nil).plan(outcome.plan.request).obstacles

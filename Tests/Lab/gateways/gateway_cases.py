@@ -25,7 +25,7 @@ def hardened_jump_host(site: Site) -> None:
 def plan_reboot(site: Site, *lines: str) -> None:
     """Plans the reboot of two nodes of a practice cluster. The lines are the SSH options of its nodes."""
     site.start("demo", site.program, "demo", "--stay")
-    wait_until(lambda: "Ctrl-C ends" in site.log("demo"), "the practice cluster")
+    wait_until(lambda: "Press Ctrl-C to stop" in site.log("demo"), "the practice cluster")
     demo = next(site.folder.glob("evenkeel-demo-*"))
     port = re.findall(r"port: (\d+)", (demo / "evenkeel.yaml").read_text())[0]
     site.configure(*lines, f"Port {port}", f"IdentityFile {demo}/client_key")
@@ -91,7 +91,7 @@ def refusal(site: Site) -> None:
     site.serve("gate", 2401, "AuthenticationMethods publickey,password", f"Banner {site.folder}/banner")
     site.configure("ProxyJump gate")
     said = site.run(ON_ALL, exits=1)
-    assert "Call the security desk" in said and "a key is not enough" in said, said
+    assert "Call the security desk" in said and "The server requires password authentication, so a key alone is not enough" in said, said
     site.environment.update(SSH_ASKPASS="./askpass", SSH_ASKPASS_REQUIRE="force")
     site.run(ON_ALL)
     assert "activating" not in site.log("gate"), site.log("gate")

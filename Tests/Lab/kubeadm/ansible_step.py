@@ -77,7 +77,7 @@ def ansible_step(cluster: Cluster, evenkeel: Evenkeel) -> str:
     with evenkeel.started("resume") as resume:
         wait_until(
             "the resumed run waits for Ansible",
-            lambda: resume.poll() is not None or "Evenkeel script is still running on the machine" in log_since("resume"),
+            lambda: resume.poll() is not None or "Evenkeel script that is still running on the machine" in log_since("resume"),
         )
         expect_equal(f"the record of {HELD_NODE} while Ansible waits", record(cluster, HELD_NODE), ["start"])
         expect(cluster.is_cordoned(HELD_NODE), f"{HELD_NODE} was uncordoned while Ansible ran")

@@ -161,8 +161,8 @@ def check_accepted_settings(cluster: Cluster, evenkeel: Evenkeel) -> None:
         answer = check_machines(evenkeel, upgrade_to(NEXT))
         expect_equal("exit code with harmless settings", answer.exit_code, 0)
         # The plan rightly warns of the mount and of etcd's flag, which are new in kubeadm-config.
-        starts = [each.message[:18] for each in answer.findings]
-        expect_equal("findings with harmless settings", starts, ["the upgrade writes"] * 2)
+        starts = [each.message[:22] for each in answer.findings]
+        expect_equal("findings with harmless settings", starts, ["the upgrade will write"] * 2)
         expect_equal("what the trials have changed", sorted(files_and_images(cluster) ^ before), [])
 
 

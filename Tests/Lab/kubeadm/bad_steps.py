@@ -15,6 +15,11 @@ TIMEOUTS = "timeouts: {nodeReady: 15s, recover: 30s}"
 KUBELET_CONFIG = "/var/lib/kubelet/config.yaml"
 NO_API = "the probe pod cannot reach the API Service"
 NO_REAL_ANSWER = "the probe pod gets no valid response from DNS server"
+POD_FAILS = (
+    "(is failing after the node was uncordoned|is still not Ready after .*, although the node is back in service"
+    "|has (exited|restarted) \\d+ times on the node since the uncordon)"
+)
+RETEST_FAILS = "a post-uncordon check failed"
 
 
 @dataclass(frozen=True)
@@ -61,8 +66,8 @@ BEFORE_UNCORDON = {
         f"sed -i s/10.96.0.99$/10.96.0.10/ {KUBELET_CONFIG}; systemctl restart kubelet",
         f"{NO_REAL_ANSWER} 10.96.0.99",
     ),
-    "no-logs": kubelet_setting("enableDebuggingHandlers", "false", "kubectl logs does not work"),
-    "few-processes": kubelet_setting("podPidsLimit", "20", "limited to under 256 processes"),
+    "no-logs": kubelet_setting("enableDebuggingHandlers", "false", "kubectl logs fails for pods on the node"),
+    "few-processes": kubelet_setting("podPidsLimit", "20", "limited to fewer than 256 processes"),
     "slow-network": Damage(
         "tc qdisc add dev eth0 root tbf rate 500kbit burst 16kb latency 400ms", "tc qdisc del dev eth0 root", "much slower"
     ),
@@ -75,19 +80,19 @@ AFTER_UNCORDON = {
         # The start script of `cart` is the only one that waits for two seconds.
         "systemd-run --collect --unit scanner sh -c 'while sleep 0.5; do pkill -9 -f \"[s]leep 2; mkdir\"; done'",
         "systemctl stop scanner",
-        "shop/cart-\\S+ is failing there",
+        f"shop/cart-\\S+ {POD_FAILS}",
     ),
     # Either a real pod or the second test finds this first.
-    "late-network": later(NO_FORWARDING, f"(shop/\\S+ is unreachable there|{NO_API})"),
+    "late-network": later(NO_FORWARDING, f"(shop/\\S+ is not responding correctly after the node was uncordoned|{NO_API})"),
     # The rule rejects only connections into the node's pods. The probe pod would find a rule for both directions.
     "rejected-port": firewall(
         "FORWARD -o cni0 -p tcp --dport 8080 -j REJECT --reject-with tcp-reset",
         "port 8080 (on the probe pod )?refuses connections from",
         table="filter",
     ),
-    "no-readiness-probes": firewall("OUTPUT -o cni0 -p tcp -j DROP", "is failing there"),
-    "late-dns": later(NO_DNS, f"its retest: .*{NO_REAL_ANSWER}"),
-    "late-runtime": later(Damage("systemctl stop containerd", "systemctl restart containerd kubelet", ""), "its retest"),
+    "no-readiness-probes": firewall("OUTPUT -o cni0 -p tcp -j DROP", POD_FAILS),
+    "late-dns": later(NO_DNS, f"{RETEST_FAILS}: .*{NO_REAL_ANSWER}"),
+    "late-runtime": later(Damage("systemctl stop containerd", "systemctl restart containerd kubelet", ""), RETEST_FAILS),
 }
 
 
@@ -144,7 +149,7 @@ def expect_one_harmed_node(damage: Damage, cluster: Cluster, evenkeel: Evenkeel)
     expect_equal("exit code", code, 4)
     expect(bool(re.search(f"{changed[0]}: FAILED .*{damage.cause}", log)), "the log does not name node and cause")
     if damage.change:
-        is_named = re.search(f"{changed[0]}: FAILED .*the steps changed: .*{re.escape(damage.change)}", log)
+        is_named = re.search(f"{changed[0]}: FAILED .*possibly related changes made by the playbook: .*{re.escape(damage.change)}", log)
         expect(bool(is_named), f"the log does not name the change: {damage.change}")
     expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], changed)
     cluster.wait_until_services_answer(times=10)
@@ -161,7 +166,7 @@ def healthy_rounds(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel)
         plan_step(evenkeel, "true", *workers, *arguments)
         with cluster.client() as seen:
             log = evenkeel.run()
-        expect(": test passed, " in log, "no real pod has tested the first node")
+        expect(": verified with a workload pod (" in log, "no real pod has tested the first node")
         evidence = evenkeel.report()["evidence"]
         expect_equal("checks that were not made", evidence["notChecked"], [])
         expect("shop/solo" in evidence["connectedWorkloads"], f"solo got no connections: {evidence}")
@@ -219,7 +224,7 @@ def other_causes(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel) -
     cluster.ssh("worker-2", "mv /opt/cni/bin/bridge /root")
     plan_step(evenkeel, "true", "--node", "worker-1")
     _, log = evenkeel.attempt("run", "plan.json")
-    expect(bool(re.search("halted: worker-2 would receive pods.*bridge", log)), "the log does not name worker-2")
+    expect(bool(re.search("halted: worker-2 would receive evicted pods.*bridge", log)), "the log does not name worker-2")
     expect_equal("nodes that got the step", changed_nodes(cluster), [])
     cluster.ssh("worker-2", "mv /root/bridge /opt/cni/bin")
     evenkeel.succeed("resume")

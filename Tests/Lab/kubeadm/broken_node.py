@@ -30,7 +30,7 @@ def broken_node(damage: Damage, timeout: str, cluster: Cluster, evenkeel: Evenke
     expect(len(changed) == 1, f"exactly one node must get the step, and these got it: {changed}")
     expect_equal("cordoned nodes", [node for node in cluster.nodes if cluster.is_cordoned(node)], changed)
     # Only a pod can detect a broken network plugin. Without a probe pod, the node must be uncordoned for that.
-    if damage != DAMAGES["network"] or "no probe pod" not in log:
+    if damage != DAMAGES["network"] or "the probe pod could not be run" not in log:
         expect(f"{changed[0]}: uncordoned" not in log, f"{changed[0]} was uncordoned for a while")
     expect(code != 0, "the run ended with exit code 0")
     # A long line of the status continues on indented lines.

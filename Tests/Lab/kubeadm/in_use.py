@@ -35,7 +35,7 @@ def named_rule(rule: str, cause: str, table: str = "filter", program: str = "ipt
 
 IN_USE = {
     "ingress-port": named_rule(
-        f"INPUT -i eth0 -p tcp --dport {INGRESS_PORT} -j DROP", f"port {INGRESS_PORT} on worker-\\d does not respond"
+        f"INPUT -i eth0 -p tcp --dport {INGRESS_PORT} -j DROP", f"port {INGRESS_PORT} on worker-\\d is unreachable from"
     ),
     # The range has the pods of all workers. The DNS pods run on the control plane, and still answer.
     "pod-to-pod": named_rule(
@@ -44,7 +44,7 @@ IN_USE = {
     ),
     "large-packets": named_rule(
         "POSTROUTING -o eth0 -s 10.89.0.0/16 -m length --length 1401:65535 -j DROP",
-        "full-size packets from the probe pod do not reach",
+        "MTU-sized packets from the probe pod do not reach",
         table="mangle",
     ),
     "registry": Damage(
@@ -69,14 +69,14 @@ IN_USE = {
     "next-start": Damage(
         f"echo '[broken' >>{CONTAINERD_CONFIG}",
         f"sed -i '/^\\[broken/d' {CONTAINERD_CONFIG}",
-        "its next start would fail: containerd would fail to restart",
+        "maintenance left a problem that will affect the next reboot \\(containerd would fail to restart",
         change=CONTAINERD_CONFIG,
     ),
     # The connection that Evenkeel has opened before the step stays open.
     "ssh-lockout": Damage(
         f"echo DenyUsers ops >{SSH_CONFIG}; systemctl reload ssh",
         f"rm {SSH_CONFIG}; systemctl reload ssh",
-        "a new login fails",
+        "new SSH logins fail",
     ),
 }
 

@@ -63,7 +63,7 @@ def follow_fixes(cluster: Cluster, findings: Sequence[Finding]) -> None:
         fix = finding.fix.replace("VALUE", json.dumps(SECRET))
         if entry := re.match(r"add (\{.*\}) to (\w+)\.(extra\w+) in the ConfigMap kubeadm-config", fix):
             settings[entry[2]].setdefault(entry[3], []).append(json.loads(entry[1]))
-        elif patch := re.match(r"add (\{.*\}) to .*?([\w-]+\.yaml) in the PATCHES directory", fix):
+        elif patch := re.match(r"add (\{.*\}) to .*?([\w-]+\.yaml) in the playbook's PATCHES directory", fix):
             cluster.ssh(finding.node, f"echo {shlex.quote(patch[1])} >{PATCHES}/{patch[2]}")
         else:
             raise CaseError(f"this fix says nothing that can be followed: {fix}")

@@ -163,7 +163,7 @@ def pass_over_node(workers: Sequence[str], cluster: Cluster, evenkeel: Evenkeel)
     reader, files = (pods_of(cluster, app)[0]["metadata"]["name"] for app in ("reader", "files"))
     with client(cluster) as seen:
         code, log = evenkeel.attempt("run", "plan.json", "--verbose")
-    expect(code != 0 and f"worker-1 cannot pull its image {LOST_IMAGE}" in log, "the run does not name the lost image")
+    expect(code != 0 and f"worker-1 cannot pull image {LOST_IMAGE}" in log, "the run does not name the lost image")
     expect_equal("rebooted", [node for node in boots if cluster.boot_id(node) != boots[node]], ["worker-1"])
     expect(0 < log.rfind(f"site/{reader}") < log.find(f"worker-1: evicting site/{files}"), "the file server left before its client")
     expect("site/archive" not in seen, "the archive was down")

@@ -22,13 +22,13 @@ DAMAGES = {
     "kubeconfig": changed_file(
         "/etc/kubernetes/scheduler.conf",
         "sed -i s/:6443$/:6444/ /etc/kubernetes/scheduler.conf",
-        "cannot use the API with /etc/kubernetes/scheduler.conf",
+        "cannot access the Kubernetes API using /etc/kubernetes/scheduler.conf",
     ),
     "certificate-names": changed_file(
         f"{PKI}/apiserver.crt",
         f"cd {PKI}; openssl req -x509 -key apiserver.key -CA ca.crt -CAkey ca.key -subj /CN=kube-apiserver"
         " -addext subjectAltName=DNS:kubernetes,IP:10.96.0.1,IP:$NODE_ADDRESS -out apiserver.crt",
-        "cannot use the API with /etc/kubernetes/kubelet.conf",
+        "cannot access the Kubernetes API using /etc/kubernetes/kubelet.conf",
     ),
 }
 
@@ -40,7 +40,7 @@ def bad_steps_control_plane(cluster: Cluster, evenkeel: Evenkeel) -> str:
         code, log = evenkeel.attempt("run", "plan.json")
         changed = [node for node in cluster.control_planes if cluster.ssh(node, f"ls {MARK} 2>/dev/null || :")]
         expect_equal(f"{name}: exit code and number of changed nodes", (code, len(changed)), (4, 1))
-        pattern = f"{changed[0]}: FAILED .*{damage.cause}.*the steps changed: .*{damage.change}"
+        pattern = f"{changed[0]}: FAILED .*{damage.cause}.*possibly related changes made by the playbook: .*{damage.change}"
         expect(bool(re.search(pattern, log)), f"{name}: the log does not name node, cause and file")
         cluster.ssh(changed[0], f"rm {MARK}; {damage.repair}")
         evenkeel.attempt("abort")

@@ -23,7 +23,7 @@ def rollback(cluster: Cluster, evenkeel: Evenkeel) -> str:
     expect_holds()
 
     output = evenkeel.succeed("run", "--rollback")
-    expect("can still create pods" in output, "the rollback did not try the pods of the workloads")
+    expect("pod creation still works" in output, "the rollback did not try the pods of the workloads")
     expect_versions(cluster, control_plane=OLD, kubelets=OLD)
     expect_equal("the kubelet's flags", kubelet_flags(), flags)
     expect_holds()

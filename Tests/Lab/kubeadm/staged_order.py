@@ -44,7 +44,7 @@ def staged_order(waiver: str, cluster: Cluster, evenkeel: Evenkeel) -> str:
     make_order("")
     evenkeel.succeed(*DELIVER)
     output = evenkeel.succeed("agent", "--once")
-    expect("nothing to do here" in output, f"a site that has the version says: {output}")
+    expect("nothing to do at this site" in output, f"a site that has the version says: {output}")
 
     month = datetime.now(timezone.utc).strftime("%Y-%m")
     evenkeel.succeed("sites", "reports", "--month", month, "--save", "month")

@@ -7,7 +7,6 @@ struct HealthTimelineTests {
         let testDescription: String
         let steps: [HealthStep]
         let down, below, gaps: [TimeRange]
-        let availability: Double?
 
         /// `below` defaults to `down`, because a workload that is down also has fewer pods than it wants.
         init(
@@ -15,58 +14,34 @@ struct HealthTimelineTests {
             _ steps: HealthStep...,
             down: TimeRange? = nil,
             below: TimeRange? = nil,
-            gap: TimeRange? = nil,
-            up: Double?
+            gap: TimeRange? = nil
         ) {
-            (testDescription, self.steps, availability) = (name, steps, up)
+            (testDescription, self.steps) = (name, steps)
             (self.down, self.below) = ([down].compactMap(\.self), [below ?? down].compactMap(\.self))
             gaps = [gap].compactMap(\.self)
         }
     }
 
     static let cases: [TimelineCase] = [
-        TimelineCase("nothing is known", gap: span(0, 100), up: nil),
-        TimelineCase("all is well", step(0, 3, 3), up: 1),
-        TimelineCase("one of three is away", step(0, 3, 3), step(10, 2, 3), step(30, 3, 3), below: span(10, 30), up: 1),
-        TimelineCase("the only pod moves", step(0, 1, 1), step(10, 0, 1), step(15, 1, 1), down: span(10, 15), up: 0.95),
-        TimelineCase("none is wanted, so none is missed", step(0, 1, 1), step(10, 0, 0), up: 1),
+        TimelineCase("nothing is known", gap: span(0, 100)),
+        TimelineCase("all is well", step(0, 3, 3)),
+        TimelineCase("one of three is away", step(0, 3, 3), step(10, 2, 3), step(30, 3, 3), below: span(10, 30)),
+        TimelineCase("the only pod moves", step(0, 1, 1), step(10, 0, 1), step(15, 1, 1), down: span(10, 15)),
+        TimelineCase("none is wanted, so none is missed", step(0, 1, 1), step(10, 0, 0)),
         TimelineCase(
             "numbers change",
             step(0, 2, 3),
             step(10, 1, 3),
             step(20, 1, 2),
             step(30, 2, 2),
-            below: span(0, 30),
-            up: 1
+            below: span(0, 30)
         ),
-        TimelineCase(
-            "a gap",
-            step(0, 0, 1),
-            gapStart(20),
-            step(60, 1, 1),
-            down: span(0, 20),
-            gap: span(20, 60),
-            up: 40.0 / 60
-        ),
-        TimelineCase("the time before the first step is a gap", step(40, 1, 1), gap: span(0, 40), up: 1),
-        TimelineCase(
-            "what reaches beyond the window is cut",
-            step(-50, 0, 1),
-            step(200, 1, 1),
-            down: span(0, 100),
-            up: 0
-        ),
-        TimelineCase(
-            "two at once",
-            step(0, 0, 1),
-            step(0, 1, 1),
-            step(50, 1, 1),
-            step(50, 0, 1),
-            down: span(50, 100),
-            up: 0.5
-        ),
-        TimelineCase("steps in any order", step(60, 1, 1), step(0, 1, 1), step(50, 0, 1), down: span(50, 60), up: 0.9),
-        TimelineCase("nobody ever looked", gapStart(0), gap: span(0, 100), up: nil),
+        TimelineCase("a gap", step(0, 0, 1), gapStart(20), step(60, 1, 1), down: span(0, 20), gap: span(20, 60)),
+        TimelineCase("the time before the first step is a gap", step(40, 1, 1), gap: span(0, 40)),
+        TimelineCase("what reaches beyond the window is cut", step(-50, 0, 1), step(200, 1, 1), down: span(0, 100)),
+        TimelineCase("two at once", step(0, 0, 1), step(0, 1, 1), step(50, 1, 1), step(50, 0, 1), down: span(50, 100)),
+        TimelineCase("steps in any order", step(60, 1, 1), step(0, 1, 1), step(50, 0, 1), down: span(50, 60)),
+        TimelineCase("nobody ever looked", gapStart(0), gap: span(0, 100)),
     ]
 
     @Test(arguments: cases) func `a timeline distinguishes down, degraded and unobserved time`(example: TimelineCase) {
@@ -74,14 +49,13 @@ struct HealthTimelineTests {
         #expect(timeline.downPeriods(in: span(0, 100)) == example.down)
         #expect(timeline.belowWanted(in: span(0, 100)) == example.below)
         #expect(timeline.unobservedPeriods(in: span(0, 100)) == example.gaps)
-        #expect(timeline.availability(in: span(0, 100)) == example.availability)
     }
 
     @Test func `an empty window holds nothing`() {
         let timeline = HealthTimeline([step(0, 0, 1)])
         #expect(timeline.downPeriods(in: span(10, 10)).isEmpty)
         #expect(timeline.unobservedPeriods(in: span(10, 5)).isEmpty)
-        #expect(timeline.availability(in: span(10, 10)) == nil)
+        #expect(AvailabilityTotals(own: timeline, window: span(10, 10), maintenance: []).availability == nil)
     }
 }
 

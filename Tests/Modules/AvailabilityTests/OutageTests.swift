@@ -37,10 +37,16 @@ struct OutageTests {
     }
 
     @Test func `the mean time between failures is measured from start to start, per object`() {
-        let one = [outage(0, 4, 4), outage(10, 20, 10), outage(40, 60, 20)]
-        #expect(ReliabilityMetrics.meanTimeBetweenFailures([one]) == .seconds(20))
-        let others = [[outage(5, 6, 1)], [outage(0, 1, 1), outage(50, 51, 1)]]
-        #expect(ReliabilityMetrics.meanTimeBetweenFailures([one] + others) == .seconds(30))
-        #expect(ReliabilityMetrics.meanTimeBetweenFailures([[outage(0, 4, 4)], []]) == nil)
+        func totals(_ outages: Outage...) -> AvailabilityTotals {
+            var result = AvailabilityTotals()
+            result.replaceOutages(by: outages.map { (outage: $0, isPlanned: false) })
+            return result
+        }
+        let one = totals(outage(0, 4, 4), outage(10, 20, 10), outage(40, 60, 20))
+        #expect(one.meanTimeBetweenFailures == .seconds(20))
+        let all = one + totals(outage(5, 6, 1)) + totals(outage(0, 1, 1), outage(50, 51, 1))
+        #expect(all.meanTimeBetweenFailures == .seconds(30))
+        let tooFew = totals(outage(0, 4, 4)) + totals()
+        #expect(tooFew.meanTimeBetweenFailures == nil)
     }
 }

@@ -22,9 +22,6 @@ struct RandomTimelineTests {
         let outages = timeline.outages(in: window)
         #expect(outages.count == counted.outages)
         #expect(outages.reduce(.zero) { $0 + $1.downtime } == .milliseconds(counted.down))
-        let observed = Int(end - start) - counted.unobserved
-        let availability = observed == 0 ? nil : Double(observed - counted.down) / Double(observed)
-        #expect(agree(timeline.availability(in: window), availability))
     }
 
     @Test(arguments: UInt64(1)...200) func `a union agrees with counting milliseconds`(seed: UInt64) {
@@ -40,11 +37,6 @@ struct RandomTimelineTests {
         let union = intervals.union
         #expect(union.duration == .milliseconds(covered))
         for (earlier, later) in zip(union, union.dropFirst()) { #expect(earlier.end < later.start) }
-    }
-
-    private func agree(_ left: Double?, _ right: Double?) -> Bool {
-        guard let left, let right else { return left == nil && right == nil }
-        return abs(left - right) < 1e-9
     }
 }
 

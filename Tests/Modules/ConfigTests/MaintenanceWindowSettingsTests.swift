@@ -35,7 +35,7 @@ struct MaintenanceWindowSettingsTests {
 
     @Test(arguments: [
         ("every second Saturday", "every few weeks"), ("every other Sat", "every few weeks"),
-        ("2nd Sat,Sun", "monthly window for each day"),
+        ("2nd Sat,Sun", "add a separate window for each day"),
         ("Sat of the month", "which week"), ("2027-02-30", "is not a date"), ("13.03.2027", "is not a date"),
         ("6th Sat", "`2nd Sat`"),
         ("15th", "`2nd Sat`"),

@@ -76,7 +76,7 @@ import Testing
         arguments: [
             (
                 "include: library/fils.sh", [:],
-                "site/p.yaml:2:10: include: `library/fils.sh` not found next to the playbook or among the built-in files (did you mean `library/files.sh`?)"
+                "site/p.yaml:2:10: include: `library/fils.sh` was not found in the playbook's directory or among the built-in files (did you mean `library/files.sh`?)"
             ),
             (
                 "include: a.yaml", ["a.yaml": "include: b.yaml", "b.yaml": "include: a.yaml"],
@@ -93,7 +93,7 @@ import Testing
             ("steps: [{include: a.yaml, run: x}]", [:], "`include` cannot be combined with other keys"),
             (
                 "include: a.yaml\nsteps: [{name: a, run: y}]", ["a.yaml": "steps: [{name: a, run: x}]"],
-                "already have a step `a`"
+                "nodes is already named `a`"
             ),
             ("include: f.sh", ["f.sh": "f() { :; }"], "`steps` is missing"),
             ("include: os-patch\nrequires: {distributions: [k3z]}", [:], "did you mean `k3s`?"),

@@ -23,7 +23,7 @@ import Testing
             try playbook.resolveInputs(provided: ["DIRR": "x", "EMPTY": "a\0b"])
         }
         #expect(
-            error?.description == "playbook p: unknown input DIRR, did you mean DIR?; "
+            error?.description == "playbook p: unknown input `DIRR`; did you mean `DIR`?; "
                 + "input EMPTY contains a NUL character, which is not allowed in an environment variable; "
                 + "input TOKEN (the registry's token) is required: set TOKEN=VALUE"
         )

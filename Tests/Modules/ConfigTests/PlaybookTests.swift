@@ -80,10 +80,9 @@ import Testing
         #expect(try load(text).steps(for: .controlPlane) == [PlaybookStep(name: "s", run: "x")])
     }
 
-    @Test func `a playbook allows its listed nodes, or all nodes, and reports unknown node names`() throws {
+    @Test func `a playbook reports unknown node names`() throws {
         let (any, some) = try (load("name: a\nsteps: [{name: s, run: x}]"), load(Self.full))
-        #expect(any.unknownNodes(in: [String]()).isEmpty && any.allows(node: "x"))
-        #expect(some.allows(node: "worker-1") && !some.allows(node: "worker-3"))
+        #expect(any.unknownNodes(in: [String]()).isEmpty)
         let unknown = some.unknownNodes(in: ["worker-1", "worker2", "cp-1"]).map(\.description)
         #expect(unknown == ["p.yaml:6:5: nodes[1]: the cluster has no node `worker-2` (did you mean `worker2`?)"])
     }

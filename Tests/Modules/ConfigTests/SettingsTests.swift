@@ -122,16 +122,6 @@ import Testing
         #expect(settings.sshSettings(to: "w", labels: [:]) == NodeSSHSettings(user: "ops", jump: ["b"]))
     }
 
-    @Test func `sudo is used only where it is needed`() {
-        var settings = Settings.default
-        let step = PlaybookStep(name: "s", run: "x")
-        #expect(settings.usesSudo(step: step, user: "ops"))
-        #expect(!settings.usesSudo(step: step, user: "root"))
-        #expect(!settings.usesSudo(step: PlaybookStep(name: "s", run: "x", become: false), user: "ops"))
-        settings.ssh.become = .none
-        #expect(!settings.usesSudo(step: step, user: "ops"))
-    }
-
     @Test(arguments: [
         ("/etc/x", "/etc/x"), ("admin.conf", "/site/admin.conf"), ("../x", "/site/../x"),
         ("~/.kube/c", "/home/o/.kube/c"),

@@ -66,7 +66,7 @@ struct YAMLReadingTests {
         ("cluster: " + String(repeating: "[", count: 1100), "the document is nested more than 1000 levels deep"),
         ("cluster: a\nca:\u{A0}b\nssh: {}", "e.yaml:2:4: not valid YAML: found a non-breaking space"),
         ("policy: {skip: 'a, b'}", "e.yaml:1:16: policy.skip: expected a list"),
-        ("maintenance: [{playbook: p, skip: [2027-02-30]}]", "e.yaml:1:36: maintenance[0].skip[0]: is not a date"),
+        ("maintenance: [{playbook: p, skip: [2027-02-30]}]", "e.yaml:1:36: maintenance[0].skip[0]: invalid date"),
         ("maintenance: [{playbook: p, selector: a=w-*}]", "e.yaml:1:39: maintenance[0].selector: `a=w-*` is not"),
     ])
     func `settings that cannot be meant are refused with their line`(text: String, message: String) {

@@ -92,11 +92,11 @@ struct ECSMaintenanceTests {
     @Test(arguments: [
         (
             FakeECS.Service(name: "x", desired: 1, maximumPercent: 150),
-            "must keep at least 1 and at most 1 tasks running (desired count 1)"
+            "the deployment settings of x (minimum running tasks 1, maximum 1, desired 1)"
         ),
         (
             FakeECS.Service(name: "x", desired: 4, maximumPercent: 100),
-            "must keep at least 4 and at most 4 tasks running (desired count 4)"
+            "the deployment settings of x (minimum running tasks 4, maximum 4, desired 4)"
         ),
         (FakeECS.Service(name: "x", desired: 2, isDeploying: true), "a deployment of x is in progress"),
         (FakeECS.Service(name: "x", desired: 2, hasFailed: true), "the last deployment of x failed"),
@@ -184,7 +184,10 @@ struct ECSMaintenanceTests {
 
     /// ECS rounds the minimum of healthy tasks up, and the maximum of tasks down.
     @Test(arguments: [
-        (1, 50, 150, 200, 0, "200 or more, or its minimumHealthyPercent to 0, which stops its only task"),
+        (
+            1, 50, 150, 200, 0,
+            "200 or more, or its minimumHealthyPercent to 0 if you accept downtime while the only task is replaced"
+        ),
         (2, 51, 149, 150, 50, "150 or more, or its minimumHealthyPercent to 50 or less"),
         (3, 90, 133, 134, 66, "134 or more, or its minimumHealthyPercent to 66 or less"),
     ])

@@ -193,15 +193,14 @@ extension ECSRunHarness: NodeShell {
 }
 
 private final class InMemoryRunJournal: RunJournal {
-    private let record = Mutex<(runs: [RunMetadata], events: [TimestampedRunEvent])>(([], []))
+    private let recorded = Mutex<[TimestampedRunEvent]>([])
 
-    func begin(_ run: RunMetadata) async throws { record.withLock { $0.runs.insert(run, at: 0) } }
+    func begin(_ run: RunMetadata) async throws {}
     func recordIntent(_ effect: RunEffect, run: String, at instant: Instant) async throws {}
     func record(_ event: RunEvent, run: String, at instant: Instant) async throws {
-        record.withLock { $0.events.append(TimestampedRunEvent(at: instant, event: event)) }
+        recorded.withLock { $0.append(TimestampedRunEvent(at: instant, event: event)) }
     }
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws {}
-    func runs() async throws -> [RunMetadata] { record.withLock(\.runs) }
-    func events(of run: String) async throws -> [TimestampedRunEvent] { record.withLock(\.events) }
+    func events(of run: String) async throws -> [TimestampedRunEvent] { recorded.withLock { $0 } }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
 }

@@ -34,19 +34,23 @@ extension EndToEndTests {
                 try await site.run("lock show --kubeconfig on-node").prints(exactly: free)
                 try reach(site, via: "[127.0.78.99, 127.0.78.1]")
                 let note = try await site.run("lock show").prints(exactly: free).errors
-                #expect(note.hasPrefix("note: 127.0.78.99:") && note.hasSuffix("; trying another route\n"), "\(note)")
+                #expect(
+                    note.hasPrefix("note: 127.0.78.99:")
+                        && note.hasSuffix("; trying another route to the API server\n"),
+                    "\(note)"
+                )
             }
         }
 
         @Test func `an error in the route to the API server is printed in one line`() async throws {
             let unreadable =
                 geteuid() == 0
-                ? "exists, but is unreadable even as root"
-                : "is not readable by \(NSUserName()), and ssh.become is none"
+                ? "exists but cannot be read, even as root"
+                : "is not readable by user \(NSUserName()), and sudo is disabled (ssh.become is `none`)"
             let routes: [(via: String, kubeconfig: String?, clue: String)] = [
                 (
                     "127.0.78.1", "/nothing",
-                    "127.0.78.1: found no /nothing; check that this node is a control-plane node"
+                    "127.0.78.1 has no /nothing; check that it is a control-plane node"
                 ),
                 ("127.0.78.1", "/etc", "127.0.78.1: /etc \(unreadable)"),
                 ("127.0.78.99", nil, "connection refused; check that sshd is listening"),
@@ -62,7 +66,7 @@ extension EndToEndTests {
                 try reach(site, via: "127.0.78.1")
                 try site.scratch.replace(/127.0.0.1:\d+/, with: "127.0.0.1:1", in: "on-node")
                 try await site.run("lock show", exits: 1)
-                    .says("http://127.0.0.1:1 through 127.0.78.1: the node cannot connect to")
+                    .says("http://127.0.0.1:1 through 127.0.78.1: cannot reach", "through the SSH tunnel (")
             }
         }
 

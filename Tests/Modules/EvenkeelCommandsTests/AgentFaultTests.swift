@@ -28,7 +28,7 @@ extension UnattendedTests {
                 )
                 try await site.pollOnce().says("--trust-clock")
                 try await site.run("\(SSHClusterFixture.pollOnce) --trust-clock").says(
-                    "order 1, check, signed by kim, lee"
+                    "order 1 (action: check), signed by kim, lee"
                 )
             }
         }
@@ -97,7 +97,7 @@ extension UnattendedTests {
                 try await site.order("orders/1.order")
                 try await site.finish(SSHClusterFixture.pollOnce)
                 try site.scratch.remove("state", "serviced")
-                try await site.pollOnce().says("recreate the order with `--serial 2`")
+                try await site.pollOnce().says("To run it anyway, create the order again with `--serial 2`")
                 #expect(site.maintainedNodes.isEmpty)
                 try await site.order("orders/2.order", "plan.json --serial 2")
                 try await site.finish(SSHClusterFixture.pollOnce)

@@ -35,7 +35,7 @@ extension UnattendedTests {
                 if effect == Self.last { #expect(isOver, "a look has more effects by now") }
                 try await site.finish(SSHClusterFixture.pollOnce)
                 let reports = try Self.reports(site)
-                #expect(reports.contains("0 of 2 required signatures"), "\(effect)")
+                #expect(reports.contains("too few valid signatures (0 of 2 required)"), "\(effect)")
                 #expect(reports.contains(#""serial" : 1"#) && reports.contains(#""state" : "finished""#), "\(effect)")
                 #expect(try site.scratch.names(in: "state/agent/outbox") == [])
             }

@@ -40,7 +40,7 @@ extension UnattendedTests {
         @Test(arguments: [
             ("exit 3", "failed to start"),
             (#"case $1 in agent) exit 3;; esac; exec "$PROGRAM" "$@""#, "the new binary failed"),
-            (#"case $1 in agent) sleep 600;; esac; exec "$PROGRAM" "$@""#, "did not report within 2 s"),
+            (#"case $1 in agent) sleep 600;; esac; exec "$PROGRAM" "$@""#, "did not write a status report within 2 s"),
         ])
         func `the old program stays where the new one does not report`(body: String, reason: String) async throws {
             try await SSHClusterFixture.takingOrders(allowsPrograms: true) { site in
@@ -60,7 +60,7 @@ extension UnattendedTests {
                 try await site.orderSelfUpdate()
                 var begun = 0
                 let result = try await site.tool.run(["agent", "--state-dir", "state"], with: .terminate) { line in
-                    if line.contains("checking for orders every") { begun += 1 }
+                    if line.contains("polling for orders every") { begun += 1 }
                     return begun == 2
                 }
                 result.ends(.exited(0)).says("switched to the new binary")

@@ -12,21 +12,21 @@ extension UnattendedTests {
                 try await site.plan()
                 try site.configure("objectives: [{workload: shop/*, availability: 1%}]")
                 try await site.order("orders/1.order", signers: ["kim", "mallory"])
-                try await site.pollOnce().says("1 of 2 required signatures")
+                try await site.pollOnce().says("too few valid signatures (1 of 2 required)")
                 try await site.run("order show orders/1.order").prints(SSHClusterFixture.countingScript, "worker-3")
 
                 // A signature of a revoked key no longer counts.
                 try await site.order("orders/2.order")
                 try site.scratch.replace("lee ", with: #"lee valid-before="20200101","#, in: "signers")
-                try await site.pollOnce().says("1 of 2 required signatures")
-                try await site.overview().prints("2.order: it has 1 of 2 required signatures")
+                try await site.pollOnce().says("too few valid signatures (1 of 2 required)")
+                try await site.overview().prints("2.order: the order has too few valid signatures (1 of 2 required)")
                 #expect(site.maintainedNodes.isEmpty)
                 try site.scratch.replace(#"valid-before="20200101","#, with: "", in: "signers")
 
                 try await site.run("order verify orders/2.order --signers signers --approvals 2")
                 try site.scratch.copy("orders/2.order", to: "orders/2a.order")
                 try site.scratch.replace("worker-1", with: "worker-2", in: "orders/2a.order")
-                try await site.finish(SSHClusterFixture.pollOnce).says("2a.order: refused", "signed by kim, lee")
+                try await site.finish(SSHClusterFixture.pollOnce).says("refused 2a.order:", "signed by kim, lee")
 
                 // The same order under another file name must not run again.
                 try site.scratch.copy("orders/2.order", to: "orders/3.order")
@@ -62,7 +62,7 @@ extension UnattendedTests {
                     try await site.shell("cd work && git \(rewrite) && git push --quiet --force ../box.git orders")
                     try await site.pollOnce(exits: 1).says("git fetch")
                 }
-                try await site.overview().prints("it cannot fetch orders")
+                try await site.overview().prints("the agent cannot fetch orders")
             }
         }
 
@@ -78,7 +78,9 @@ extension UnattendedTests {
                     "evenkeel order make plan.json"
                 )
                 #expect(try !site.scratch.text("plan.json").contains("worker"))
-                try await site.run("run plan.json --state-dir state", exits: nil).says("anonymous snapshot")
+                try await site.run("run plan.json --state-dir state", exits: nil).says(
+                    "was made from an anonymized snapshot"
+                )
                 #expect(site.maintainedNodes.isEmpty)
                 try await site.order("orders/2.order")
                 try await site.finish(SSHClusterFixture.pollOnce)
@@ -95,19 +97,19 @@ extension UnattendedTests {
                     SSHClusterFixture.countingScript,
                     "role!=bystander"
                 )
-                try await site.pollOnce().says("specify a window")
+                try await site.pollOnce().says("has no window; specify one")
                 #expect(site.maintainedNodes.isEmpty)
 
                 try site.configure(#"windows: ["daily 00:00-24:00"]"#)
                 try await site.order("orders/2.order", "patches.yaml --action maintain")
                 for _ in 1...2 { try await site.finish(SSHClusterFixture.pollOnce) }
-                try await site.overview().prints("it is maintained under standing order 1")
+                try await site.overview().prints("standing order 1 is in effect")
 
                 // Clear the record to simulate the next window.
                 try site.scratch.write("{}", to: "state/maintenance/record.json")
                 let signers = try site.scratch.text("signers")
                 try site.scratch.replace(/lee.*/, with: "", in: "signers")
-                try await site.pollOnce().says("only 1 of 2 required signers of standing order 1")
+                try await site.pollOnce().says("only 1 of the 2 required signatures on standing order 1")
                 try site.scratch.write(signers, to: "signers")
                 try await site.order("orders/3.order", "--action revoke")
                 try await site.finish(SSHClusterFixture.pollOnce)
@@ -127,12 +129,12 @@ extension UnattendedTests {
                 async let poll = site.pollOnce()
                 try await site.waitForFirstMaintenance()
                 try site.scratch.move("pause.order", to: "orders/2.order")
-                try await poll.says("order \(serial) stops the run")
+                try await poll.says("order \(serial) is stopping the run")
                 #expect(site.maintainedNodes.count < SSHClusterFixture.workers.count)
                 #expect(try await site.status("--state-dir state").at("state") == "paused")
-                try await site.pollOnce().says("2.order: order \(serial), pause")
+                try await site.pollOnce().says("2.order: order \(serial) (action: pause)")
                 let run = try #require(try await site.status("--state-dir state").at("run").string)
-                try await site.overview().prints("customer-a needs attention", "\(run) needs attention")
+                try await site.overview().prints("customer-a needs attention", "\(run) is paused (")
                     .omits("2.order")
                 try await site.order("orders/3.order", "--action resume")
                 try await site.finish(SSHClusterFixture.pollOnce)

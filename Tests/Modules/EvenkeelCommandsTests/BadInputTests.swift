@@ -60,10 +60,10 @@ struct BadInputTests {
     private static let report = "report --state-dir state"
 
     private static let planFailures: ExpectedErrorTable = [
-        "\(plan) --snapshot gone.json": ["gone.json", "no such file", "kubectl get"],
+        "\(plan) --snapshot gone.json": ["gone.json", "not found", "kubectl get"],
         "\(plan) --snapshot blank.json": ["blank.json", "empty", "kubectl"],
-        "\(plan) --snapshot cut.json": ["cut.json", "recreate it"],
-        "\(plan) --snapshot table.json": ["table.json", "is table output"],
+        "\(plan) --snapshot cut.json": ["cut.json", "recreate the snapshot"],
+        "\(plan) --snapshot table.json": ["table.json", "expected JSON or YAML, found kubectl table output"],
         "\(plan) --snapshot hollow": ["hollow", "no *.json"],
         "\(plan) --snapshot bare-list.json": ["bare-list.json", "no nodes"],
         "\(plan) --snapshot -": ["standard input", "empty"],
@@ -72,13 +72,13 @@ struct BadInputTests {
         "\(plan) --kubeconfig undecided.conf": ["undecided.conf", "current-context", "--context", "lab"],
         "\(plan) --kubeconfig k.conf --context gone": ["k.conf", "gone", "lab"],
         "\(plan) --kubeconfig broken.conf": ["broken.conf", "kubectl accepts"],
-        "\(plan) --kubeconfig k.conf": ["http://127.0.0.1:1", "refused", "that it is up"],
+        "\(plan) --kubeconfig k.conf": ["http://127.0.0.1:1", "refused", "that the API server is up"],
         "run whole.json --kubeconfig k.conf --config ssh.yaml --state-dir runs": [
-            "http://127.0.0.1:1", "refused", "that it is up",
+            "http://127.0.0.1:1", "refused", "that the API server is up",
         ],
         "run gone.json": ["gone.json", "evenkeel plan"],
         "run blank.json": ["blank.json", "empty"],
-        "run object.json": ["object.json", "Pod", "not a plan"],
+        "run object.json": ["object.json", "Pod", "expected a plan"],
         "run cut-plan.json": ["cut-plan.json", "evenkeel plan"],
         "run bare.json": ["no playbook", "--playbook"],
         "run whole.json --config lost.yaml": ["known_hosts", "ssh-keyscan"],
@@ -96,7 +96,9 @@ struct BadInputTests {
         "\(shop) --max-out many": ["many", "--max-out", "2 or 10%"],
         "\(upgrade) --to soon": ["soon", "1.36.2"],
         "\(upgrade) --to 1.36.2 --through 1.35": ["--through 1.35", "1.35.6"],
-        "\(upgrade) --to 1.36.2 --through 1.37.1": ["--through 1.37.1", "earlier minor version"],
+        "\(upgrade) --to 1.36.2 --through 1.37.1": [
+            "--through 1.37.1", "this version must be from an earlier minor release",
+        ],
         "\(upgrade) --to 1.36.2 --through 1.35.6 --through 1.35.7": ["--through 1.35.7", "is already specified"],
         "\(plan) --swarm-via m1 --rebalance": ["--rebalance", "Docker Swarm", "remove this option"],
         "\(plan) --swarm-via m1 --kubeconfig k.conf": ["--swarm-via", "--kubeconfig"],
@@ -115,13 +117,13 @@ struct BadInputTests {
         "exec --hosts-file logins -- true": ["logins:2: `ops@b` is not a host"],
         "exec --hosts-file ports -- true": ["ports:1: `b:22` is not a host"],
         "exec --hosts-file pairs -- true": ["pairs:1: `a b` is not a host"],
-        "\(exec) --known-hosts hosts --identity nowhere -- true": ["nowhere: private key not found"],
-        "\(exec) --stdin nowhere -- cat": ["cannot read nowhere"],
-        "\(exec) --known-hosts nowhere -- true": ["nowhere: known_hosts file not found"],
+        "\(exec) --known-hosts hosts --identity nowhere -- true": ["private key nowhere not found"],
+        "\(exec) --stdin nowhere -- cat": ["cannot read --stdin file nowhere"],
+        "\(exec) --known-hosts nowhere -- true": ["known_hosts file nowhere not found"],
         "history export --state-dir misspelt": ["nothing is recorded in misspelt: check --state-dir"],
         "watch --kubeconfig none --state-dir s": [],
         "playbook show gone.yaml": [
-            "evenkeel: gone.yaml: no such playbook: specify a file, or a name from `evenkeel playbook list`\n"
+            "evenkeel: playbook `gone.yaml` not found: specify a file, or a name from `evenkeel playbook list`\n"
         ],
     ]
 
@@ -130,30 +132,30 @@ struct BadInputTests {
         "\(exec) uname -r": ["Unknown option '-r': put the remote command after --: see `evenkeel exec --help`"],
         "\(exec) --selector pool=gpu -- true": ["--hosts-file and --selector cannot be used together"],
         "\(exec) --output yaml -- true": [
-            "'text' and 'json': use json, which YAML tools read too: see `evenkeel exec --help`"
+            "'text' and 'json': use json, which YAML parsers can read too: see `evenkeel exec --help`"
         ],
-        "\(exec) --parallel 0 -- true": ["--parallel 0 must be between"],
-        "\(exec) --timeout 5 -- true": ["--timeout 5: is not a duration"],
-        "\(exec) --port 0 -- true": ["--port 0 must be between"],
-        "\(exec) --jump 'a b' --known-hosts hosts -- true": ["--jump a b: invalid host"],
-        "\(report) --month 2026-13": ["is not a month"],
-        "\(report) --last 30": ["--last 30: is not a duration"],
-        "\(report) --month 2026-10 --time-zone Mars/Base": ["--time-zone Mars/Base: is unknown or ambiguous"],
-        "\(report) --time-zone Mars/Base": ["--time-zone Mars/Base: is unknown or ambiguous"],
+        "\(exec) --parallel 0 -- true": ["invalid --parallel value 0: must be between"],
+        "\(exec) --timeout 5 -- true": ["invalid --timeout \u{201C}5\u{201D}: use a duration"],
+        "\(exec) --port 0 -- true": ["--port must be between", "(got 0)"],
+        "\(exec) --jump 'a b' --known-hosts hosts -- true": ["invalid --jump host \u{201C}a b\u{201D}"],
+        "\(report) --month 2026-13": ["is not a valid month"],
+        "\(report) --last 30": ["--last '30' is not a valid duration"],
+        "\(report) --month 2026-10 --time-zone Mars/Base": ["--time-zone 'Mars/Base' is unknown or ambiguous"],
+        "\(report) --time-zone Mars/Base": ["--time-zone 'Mars/Base' is unknown or ambiguous"],
         "\(report) --workload web": ["NAMESPACE/NAME"],
-        "\(report) --from tomorrow": ["is not a date or a time"],
+        "\(report) --from tomorrow": ["is not a valid date or time"],
         "\(report) --from 2026-10-02 --to 2026-10-01": ["before"],
         "\(report) --to 2026-10-01": ["needs --from"],
-        "\(report) --run x --last 1d": ["cannot be used together"],
-        "\(report) --workload a/b --node n": ["use only one"],
+        "\(report) --run x --last 1d": ["--run cannot be used with --month, --last"],
+        "\(report) --workload a/b --node n": ["--workload and --node cannot be used together"],
         "report --prometheus http://127.0.0.1:1": ["--query"],
         "report --query shop/web=up": ["--prometheus"],
         "snapshot --names n": ["requires --anonymous"],
-        "snapshot --anonymous --names s -o s": ["must stay at the site"],
+        "snapshot --anonymous --names s -o s": ["share the snapshot without revealing the real names"],
         "snapshot -o /nonexistent/s": ["/nonexistent is not writable"],
         "snapshot -o hollow": ["is a directory"],
-        "stage plan.json --rate fast": ["--rate fast: is not a number of bytes"],
-        "stage plan.json --parallel 0": ["--parallel 0 must be between"],
+        "stage plan.json --rate fast": ["--rate 'fast' is not a valid rate"],
+        "stage plan.json --parallel 0": ["--parallel must be between", "(got 0)"],
         "playbook show patch.yaml --role boss": ["boss"],
         "completion tcsh": ["use bash, zsh or fish"],
     ]
@@ -196,7 +198,7 @@ struct BadInputTests {
         try await SmallShopSnapshot.with { scratch in
             try (Data("# donn".utf8) + [0xE9] + Data("es\n".utf8)).write(to: URL(filePath: scratch.path("text")))
             let result = try await scratch.run(line, exits: 1)
-            #expect((result.output + result.errors).contains("not valid UTF-8"), result.transcript)
+            #expect((result.output + result.errors).contains(/(not valid|invalid) UTF-8/), result.transcript)
         }
     }
 
@@ -235,7 +237,7 @@ struct BadInputTests {
         ("swarm: {via: [m1]}", "--per-zone 1", nil), ("swarm: {via: [m1]}", "--no-rebalance", nil),
         (
             "compose: {hosts: [a]}", "--one-zone-at-a-time",
-            "applies only to hosts with zones, but this cluster uses Compose"
+            "applies only to orchestrators that support zones, but this cluster uses Compose"
         ),
         ("ecs: {cluster: shop}", "--rebalance", "uses ECS"), ("ecs: {cluster: shop}", "--per-zone 1", nil),
         ("ecs: {cluster: shop}", "--jobs never", "applies only to Kubernetes and Docker Swarm"),

@@ -26,7 +26,7 @@ extension EndToEndTests {
                 result.omits("uncordoned")
                 #expect(await site.pods(on: node).isEmpty)
                 await site.server.withCluster { $0.setPodNetwork(node: node, works: true) }
-                try await site.run("resume").omits("nodes not verified")
+                try await site.run("resume").omits("could not confirm that these nodes can run pods")
                 await site.expectMaintained()
             }
         }
@@ -45,7 +45,7 @@ extension EndToEndTests {
                     }
                     defer { group.cancelAll() }
                     let (node, result) = try await breakFirstNode(of: site)
-                    result.says("no permission to create the probe pod: apply")
+                    result.says("the probe pod could not be run: Evenkeel is not allowed to create it; apply")
                     await site.server.withCluster { $0.setPodNetwork(node: node, works: true) }
                     try await site.run("resume")
                     await site.expectMaintained()
@@ -59,11 +59,13 @@ extension EndToEndTests {
                 let broken = SSHClusterFixture.workers.prefix(2)
                 try await site.plan("--max-out 1")
                 for node in broken { await site.server.withCluster { $0.setPodNetwork(node: node, works: false) } }
-                try await site.run("run plan.json", exits: 4).says("would receive pods, but cannot start one")
+                try await site.run("run plan.json", exits: 4).says(
+                    "would receive evicted pods, but cannot start a probe pod"
+                )
                 #expect(site.maintainedNodes.isEmpty)
                 #expect(await site.cordoned().isEmpty)
                 for node in broken { await site.server.withCluster { $0.setPodNetwork(node: node, works: true) } }
-                try await site.run("resume").prints("health is based on Ready pods", "connections to pods")
+                try await site.run("resume").prints("health signals used: Ready pods", "connections to pods")
                 await site.expectMaintained()
             }
         }
@@ -72,7 +74,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.planned(script: SSHClusterFixture.waiting) { site in
                 try await site.whileStepWaits { _ in await site.setReady(SSHClusterFixture.bystander, false) }
                     .says("\(SSHClusterFixture.bystander): became NotReady: container runtime network not ready")
-                    .prints("NotReady outside their maintenance: \(SSHClusterFixture.bystander)")
+                    .prints("nodes NotReady outside maintenance: \(SSHClusterFixture.bystander)")
                 let periods = try await site.run("report --output json").json.at("nodesNotReady")
                 #expect(periods.array?.map { $0.at("node").string } == [SSHClusterFixture.bystander])
             }

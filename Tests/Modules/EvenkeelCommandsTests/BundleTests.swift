@@ -17,7 +17,7 @@ extension UnattendedTests {
                     stages:
                       - roles: [worker]
                         prepare:
-                          - name: bring the packages
+                          - name: stage packages
                             upload: {file: "${BUNDLE}", to: "${PLACE}/${NODE}/packages"}
                             run: test "$(cat "$PLACE/$NODE/packages")" = packages
                         steps:
@@ -48,7 +48,7 @@ extension UnattendedTests {
                 let listed = try await site.shell("tar --list --file 1.bundle")
                 #expect(listed.output.hasPrefix("order\nfiles/") && listed.errors.isEmpty, listed.transcript)
                 try site.scratch.move("1.order", to: "orders/1.order")
-                try await site.pollOnce().says("deliver the order in a bundle")
+                try await site.pollOnce().says("Deliver the order again, bundled with that file")
                 try site.scratch.move("1.bundle", to: "orders/1.bundle")
                 try await site.finish(SSHClusterFixture.pollOnce)
                 #expect(try site.scratch.names(in: "state/agent").filter { $0.hasPrefix("files-") } == [])

@@ -16,7 +16,7 @@ struct ClusterOfTheFolderTests {
     @Test(arguments: ["status --output json", "history", "history export", "report --output csv"])
     func `the settings of the working folder choose the cluster`(command: String) async throws {
         try await withTwoClusters { scratch in
-            try await scratch.run(command, exits: 1).says("several clusters are recorded")
+            try await scratch.run(command, exits: 1).says("contains runs from several clusters")
             let jeju = try await scratch.run("status --output json --cluster-name jeju", exits: nil).json.at("run")
             try scratch.configure("cluster: jeju")
             try await scratch.run(command, exits: nil).omits("several clusters").prints(try #require(jeju.string))
@@ -27,7 +27,7 @@ struct ClusterOfTheFolderTests {
         try await withTwoClusters { scratch in
             try await scratch.shell("cd state/evenkeel; mv busan jeju-12345678; echo 123456789 >jeju-12345678/cluster")
             try scratch.configure("cluster: jeju")
-            try await scratch.run("status", exits: 1).says("several clusters are recorded")
+            try await scratch.run("status", exits: 1).says("contains runs from several clusters")
         }
     }
 
@@ -48,7 +48,7 @@ struct ClusterOfTheFolderTests {
             try scratch.remove("state/evenkeel/busan")
             try scratch.write("cluster: seoul", to: "seoul.yaml")
             try await scratch.run("\(command) --config seoul.yaml", exits: 1).says(
-                "nothing is recorded for this cluster"
+                "no history is recorded for this cluster"
             )
         }
     }

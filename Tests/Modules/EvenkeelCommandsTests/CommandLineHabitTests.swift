@@ -27,22 +27,26 @@ struct CommandLineHabitTests {
     @Test(arguments: [
         (
             "upgrade --to 1.36.2",
-            "`evenkeel` has no command 'upgrade': did you mean `evenkeel plan upgrade --to VERSION`?"
+            "the `evenkeel` command has no subcommand 'upgrade': did you mean `evenkeel plan upgrade --to VERSION`?"
         ),
-        ("apply -f plan.json", "did you mean `evenkeel run PLAN`?"), ("get nodes", "`evenkeel status` shows the run"),
+        ("apply -f plan.json", "did you mean `evenkeel run PLAN`?"), ("get nodes", "use `evenkeel status` for the run"),
         ("plan maintainance", "did you mean `evenkeel plan maintenance`?"),
-        ("plan --node a", "needs a command before --node: available commands: upgrade, maintenance, replace, show"),
+        (
+            "plan --node a",
+            "requires a subcommand before --node: available commands: upgrade, maintenance, replace, show"
+        ),
         (
             "plan maintenance --out p",
             "Unknown option '--out': did you mean --save? See `evenkeel plan maintenance --help`"
         ),
         ("snapshot --out s", "did you mean --file?"), ("status -output json", "did you mean --output?"),
         ("plan maintenance --max-unavailable=2", "did you mean --max-out?"),
-        ("plan maintenance -n shop", "nodes are not namespaced"),
+        ("plan maintenance -n shop", "all namespaces are always included"),
         ("report --namespace shop", "did you mean --workload?"),
         ("drain a --force", "--waive"), ("drain -l pool=gpu", "`evenkeel plan maintenance --selector LABELS`"),
-        ("status -o yaml", "wrong: use json"), ("status -o wide", "wrong: did you mean --verbose?"),
-        ("plan upgrade 1.36", "pass a version with --to"), ("drain a b c", "--node NODE,NODE"),
+        ("status -o yaml", "wrong: use json, which YAML parsers can read too"),
+        ("status -o wide", "wrong: did you mean --verbose?"),
+        ("plan upgrade 1.36", "did you mean `--to VERSION`"), ("drain a b c", "--node NODE,NODE"),
         ("status --zzz", "Unknown option '--zzz': see"), ("status --run", "wrong: see `evenkeel status --help`"),
     ])
     func `a wrong word gets what is meant`(typed: String, answer: String) {
@@ -75,7 +79,7 @@ struct CommandLineHabitTests {
             #expect(json.at("waves").items.flatMap { $0.at("nodes").strings }.sorted() == ["worker-1", "worker-2"])
             try await scratch.run("\(plan) --node ''", exits: 64).complains("no such node")
             try await scratch.run("\(plan) --node worker-1 -l topology.kubernetes.io/zone=b", exits: 64)
-                .complains("--node worker-1: does not match --selector")
+                .complains("--node worker-1: this node does not match --selector")
             try await scratch.run("drain worker-1 --snapshot shop.json --dry-run=server --ignore-daemonsets")
                 .says("--ignore-daemonsets is not needed")
         }
@@ -88,7 +92,7 @@ struct CommandLineHabitTests {
                     .complains("is a playbook, not a plan", "--playbook \(playbook) --save plan.json")
             }
             try await scratch.run("plan upgrade --snapshot shop.json --to 1.36.2-1.1", exits: 64)
-                .complains("--to 1.36.2-1.1 is a package version: use the Kubernetes version, 1.36.2")
+                .complains("--to 1.36.2-1.1 is a package version; use the Kubernetes version (1.36.2) instead")
         }
     }
 }

@@ -80,7 +80,7 @@ struct ComparisonCoverageTests {
         cluster.faults.forbidsPodCreation = true
         try await APIOnlyFixture.with(cluster: cluster) { site in
             let plan = try await site.run("plan maintenance --selector role!=bystander")
-            plan.prints("OK  All 4").prints("no permission to create the probe pod")
+            plan.prints("OK  All 4").prints("you do not have permission to create the probe pod")
         }
     }
 }

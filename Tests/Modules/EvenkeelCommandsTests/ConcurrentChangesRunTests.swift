@@ -117,7 +117,7 @@ extension RunFeatureTests {
                     await site.delete(later[1])
                 }
                 let kept = try #require(later.first)
-                result.prints("\(kept) (has since been cordoned by someone else")
+                result.prints("\(kept) (was cordoned by someone else after the plan was created")
                 #expect(await site.cordoned() == [kept])
                 #expect(site.maintainedNodes.count == 2 && !site.maintainedNodes.contains(kept))
                 try await site.run("resume", exits: 1).says("has ended")

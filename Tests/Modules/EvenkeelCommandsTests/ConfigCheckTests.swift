@@ -17,7 +17,7 @@ struct ConfigCheckTests {
             try await scratch.run("config check bad.yaml gone.yaml good.yaml", exits: 1)
                 .prints(
                     "bad.yaml:2:3: policy.maxOutt",
-                    "bad.yaml:3:1: policy.waivers: nonsense",
+                    "bad.yaml:3:1: policy.waivers: \"nonsense\"",
                     "bad.yaml:4:19: timeouts.drain"
                 )
                 .prints("gone.yaml: no such file", "good.yaml: valid").says("2 of 3 config files")

@@ -109,7 +109,7 @@ extension EndToEndTests {
                 try await site.run("\(Self.month) --all-workloads").prints(
                     "target was MISSED for shop/*, Payments",
                     "99.433 % up",
-                    "NO OBJECTIVE"
+                    "INCIDENT (NO SLO)"
                 )
             }
         }
@@ -134,7 +134,7 @@ extension EndToEndTests {
                 let line = "\(Self.month) --workload 'shop/*' --workload 'payments/*' --workload data/postgres"
                 try await site.run(line).prints("5 incidents", "target was MISSED for shop/*, Payments")
                 try await site.run("\(line) --workload data/pg", exits: 64).complains(
-                    "--workload data/pg: no such workload"
+                    "--workload data/pg matches no recorded workload"
                 )
             }
         }
@@ -151,7 +151,7 @@ extension EndToEndTests {
         @Test func `a note on an incident inside and outside the contract gives a warning`() async throws {
             try await withMonth { site in
                 try await site.run("history note 20261118-030000 --state-dir site --excluded").says(
-                    "both with and without an objective"
+                    "a mix of workloads with and without an SLO"
                 )
             }
         }

@@ -25,8 +25,11 @@ extension RunFeatureTests {
 
         @Test func `a dead node is drained only after the user confirms that its machine is off`() async throws {
             let refusals = [
-                ("--powered-off worker-2", "does not match the node to drain"),
-                ("--off-check 'echo on; false'", "`echo on; false` did not confirm that the machine is powered off"),
+                ("--powered-off worker-2", "does not match the node being drained"),
+                (
+                    "--off-check 'echo on; false'",
+                    "cannot confirm that worker-1 is powered off, because the check `echo on; false` failed"
+                ),
                 ("--delete-node", "add --powered-off or --off-check"),
             ]
             try await withDeadNode { site, pods in
@@ -61,7 +64,7 @@ extension RunFeatureTests {
                     try await site.run(drain, exits: 1).says("--delete-node")
                     #expect(await site.writes().isEmpty)
                 }
-                try await site.run("\(drain) --delete-node").prints("its Node object was deleted")
+                try await site.run("\(drain) --delete-node").prints("the Node object was deleted")
                 #expect(await site.isDeleted("worker-1"))
                 #expect(await site.pods(on: "worker-1").isEmpty)
             }
@@ -173,7 +176,7 @@ extension RunFeatureTests {
             ]
             try await APIOnlyFixture.with { site in
                 await site.annotate("worker-1", FakeAPIJSONValue(marks))
-                try await site.run("uncordon worker-1").prints("removed the markers that run-1 left on it")
+                try await site.run("uncordon worker-1").prints("removed the taints and annotations left by run-1")
                 let left = await site.annotations(of: "worker-1")
                 #expect(marks.keys.allSatisfy { left[$0] == nil })
             }

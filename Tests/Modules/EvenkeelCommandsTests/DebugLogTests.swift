@@ -41,7 +41,7 @@ extension RunFeatureTests {
         @Test func `a log file that cannot be written stops the command before it changes anything`() async throws {
             try await APIOnlyFixture.with { site in
                 try await site.run("cordon worker-1 --log-file missing/log", exits: 64)
-                    .complains("cannot write --log-file missing/log")
+                    .complains("cannot write to the log file missing/log")
                 #expect(await site.cordoned() == [])
             }
         }
@@ -92,7 +92,7 @@ extension RunFeatureTests {
                 #expect(
                     Set(result.errorLines.filter(Self.isEntry).map(String.init)) == Set(site.scratch.lines("debug.log"))
                 )
-                try await site.run("status").prints("no nodes are matched by selector pool=none")
+                try await site.run("status").prints("no nodes match the selector `pool=none`")
             }
         }
 

@@ -30,7 +30,9 @@ extension EndToEndTests {
                 let run = try #require(try await site.status().at("run").string)
                 try await site.run("uncordon worker-4 --owner \(run)").prints("worker-4 is no longer in the cluster")
                 try await site.run("status", exits: nil).omits("uncordon worker-4")
-                try await site.run("uncordon worker-44 --owner \(run)", exits: 64).says("no such node")
+                try await site.run("uncordon worker-44 --owner \(run)", exits: 64).says(
+                    "node worker-44 not found in the cluster"
+                )
             }
         }
     }

@@ -11,10 +11,16 @@ struct DemoTests {
     @Test(.thorough) func `the demo succeeds and leaves only the requested record folder`() async throws {
         try await ScratchFolder.with { scratch in
             try await scratch.run("demo --state-dir record")
-                .says("see the run in a browser: http://127.0.0.1:", "The record is kept: evenkeel report --state-dir ")
-                .says("was slow. Nodes that were upgraded meanwhile: ", "The bad patch: it stopped at worker-")
-                .says("uncordoned, with its steps undone")
-                .omits("meanwhile: 0.", "no runs are recorded")
+                .says(
+                    "dashboard available at http://127.0.0.1:",
+                    "The run's records were kept. To view the report, run: evenkeel report --state-dir "
+                )
+                .says(
+                    "was slow, but the run kept going and upgraded ",
+                    "Bad patch: the run halted at worker-"
+                )
+                .says("rolled back and uncordoned")
+                .omits("and upgraded 0 of the other nodes", "no runs are recorded")
             try await scratch.run("report --state-dir record --output html").prints("worker-4")
             #expect(try scratch.names(in: ".") == ["record"])
         }
@@ -23,9 +29,10 @@ struct DemoTests {
     @Test func `a folder with an unfinished run is refused before the fake cluster starts`() async throws {
         try await ScratchFolder.with { scratch in
             try Project.copy("Tests/Fixtures/Released/c9510a55/paused", to: scratch.path("record"))
-            try await scratch.run("demo --state-dir record", exits: 64).says("use another directory").omits(
-                "simulated cluster"
-            )
+            try await scratch.run("demo --state-dir record", exits: 64).says("delete the directory, or use another one")
+                .omits(
+                    "simulated cluster"
+                )
         }
     }
 
@@ -35,7 +42,9 @@ struct DemoTests {
             try await DemoTimeLimit(time: time) { 1 }.run { try await ManualClock().sleep(until: time.now) }
         }
         await time.advance(DemoTimeLimit.limit, whileWaiting: 1)
-        #expect(await error?.description.hasPrefix("this host is too slow for the demo") == true)
+        #expect(
+            await error?.description.starts(with: /the demo timed out after .+ because this host is too slow/) == true
+        )
     }
 
     @Test(arguments: [(0.02, true), (0.9, false)])
@@ -44,6 +53,6 @@ struct DemoTests {
             try await DemoTimeLimit(time: ManualClock()) { share }.run { throw CommandError("the run failed") }
         }
         #expect(error?.description.contains("the run failed") == true)
-        #expect(error?.description.contains("too busy") == isBlamed)
+        #expect(error?.description.contains("heavy load on this host") == isBlamed)
     }
 }

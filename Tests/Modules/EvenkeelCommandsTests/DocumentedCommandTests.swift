@@ -29,18 +29,13 @@ struct DocumentedCommandTests {
     @Test func `every documented option exists for its command`() throws {
         let examples = HelpTests.entries.flatMap { entry in
             let lines = entry.command.configuration.discussion.split(separator: "\n").filter { $0.hasPrefix("  ") }
-            return CommandLineText.all(in: lines.map { (entry.golden, String($0)) })
+            return CommandLineText.all(in: lines.map { (entry.testDescription, String($0)) })
         }
         let lines = try Self.linesOfPages() + Self.linesOfPlaybooks() + Self.mentions() + examples
-        let helps = try Dictionary(
-            uniqueKeysWithValues: GoldenFile.names(startingWith: "help-").map { name in
-                (name, try String(contentsOf: GoldenFile.folder().appending(path: name), encoding: .utf8))
-            }
-        )
+        let helps = Dictionary(uniqueKeysWithValues: HelpTests.entries.map { ($0.testDescription, $0.text) })
         for line in lines {
-            let own = "help-" + line.command.replacing(" ", with: "-")
             // Also search the help of subcommands, for lines such as `evenkeel plan … --max-out 3`.
-            let texts = helps.filter { $0.key == own + ".txt" || $0.key.hasPrefix(own + "-") }.values
+            let texts = helps.filter { $0.key == line.command || $0.key.hasPrefix(line.command + " ") }.values
             // Every command accepts the log options, and only the root lists them.
             for option in line.options where DebugLogOptions.split([option]).log.isEmpty {
                 let isKnown = texts.contains { text in
@@ -49,7 +44,7 @@ struct DocumentedCommandTests {
                 #expect(isKnown, "\(line): there is no \(option)")
             }
             let rest = line.words.dropFirst(line.command.split(separator: " ").count)
-            let isGroup = helps[own + ".txt"]?.contains("USAGE: \(line.command) <subcommand>") == true
+            let isGroup = helps[line.command]?.contains("USAGE: \(line.command) <subcommand>") == true
             if let help = FindingHelp(Array(line.words.dropFirst())) {
                 #expect(help.unknownCodeWarnings.isEmpty || rest.last == "CODE", "\(line): no such code")
             } else if isGroup, let word = rest.first {

@@ -72,7 +72,7 @@ extension EndToEndTests {
             ]
             try await APIOnlyFixture.with { site in
                 await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": ["maxUnavailable": 0]])
-                try await site.run("drain worker-1 --dry-run", exits: 3).prints("data/postgres", "Fix first")
+                try await site.run("drain worker-1 --dry-run", exits: 3).prints("data/postgres", "Fix before draining:")
                 await site.send("PATCH", SSHClusterFixture.databaseBudget, ["spec": ["maxUnavailable": 1]])
                 await site.send("POST", "/api/v1/namespaces/shop/pods", bare)
                 try await site.run("drain worker-1", exits: 3).prints("shop/debug", "BLOCKED")

@@ -43,8 +43,8 @@ struct ErrorBudgetGateTests {
         // 99.95% allows 1.8 s of downtime per hour. 50 s is 27.78 times that.
         #expect(
             try await Self.obstacle(down: 50)
-                == "the error budget of shop/web is burning at 27.78 times the sustainable rate (must stay below 14.4): "
-                + "50 s of downtime in the last 1 h, where 99.95 % allows 1.8 s (shop/web)"
+                == "SLO shop/web is burning its error budget at 27.78 times the sustainable rate (the gate requires less than 14.4). "
+                + "Downtime was 50 s in the last 1 h; the 99.95 % target allows 1.8 s in that time (affected: shop/web)"
         )
     }
 
@@ -55,11 +55,11 @@ struct ErrorBudgetGateTests {
 
     @Test func `the gate stays closed while most of its time has no data`() async throws {
         let reason = try await Self.obstacle(down: 0, observed: 910)
-        #expect(reason?.hasPrefix("objective shop/web has data for only 25 % of the last 1 h") == true)
+        #expect(reason?.hasPrefix("SLO shop/web has data for only 25 % of the last 1 h") == true)
     }
 
     @Test func `a workload that was never observed closes the gate`() async throws {
         let reason = try await Self.obstacle(down: 0, workload: "shop/queue")
-        #expect(reason == "no workload of objective shop/queue was observed in the last 1h")
+        #expect(reason == "no workload covered by SLO shop/queue was observed in the last 1h")
     }
 }

@@ -27,7 +27,7 @@ extension EndToEndTests {
             async throws
         {
             try await withMembers { site, etcd in
-                try await site.run(drain, exits: 1).says("that machine is still running")
+                try await site.run(drain, exits: 1).says("so the machine is not powered off")
                 try await etcd.kill(3)
                 try await site.run("\(drain) --dry-run").prints("would be \(removal)")
                 #expect(try await etcd.names() == ["cp-1", "cp-2", "cp-3"])
@@ -75,7 +75,11 @@ extension EndToEndTests {
                 // Make the second machine unreachable, so that the health of its member is unknown.
                 try site.configure("nodes: [{match: {name: cp-2}, ssh: {host: 127.0.79.9}}]")
                 try await site.run(drain, exits: 1)
-                    .says("needs 2 healthy, but has only 1 confirmed", "127.0.79.9", "--no-remove-etcd-member")
+                    .says(
+                        "needs 2 healthy for quorum but has only 1 confirmed healthy",
+                        "127.0.79.9",
+                        "--no-remove-etcd-member"
+                    )
                 #expect(await site.writes().isEmpty)
                 try await site.run("\(drain) --no-remove-etcd-member")
                 #expect(try await etcd.names() == ["cp-1", "cp-2", "cp-3"])

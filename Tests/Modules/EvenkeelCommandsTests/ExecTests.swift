@@ -71,16 +71,18 @@ extension EndToEndTests {
                 #expect(metrics.ranges(of: "\nevenkeel_node_reboot_required{").count == 1)
                 #expect(metrics.hasSuffix("\n# EOF\n"))
                 let asked = try await machines.run("\(facts) --output json", exits: 1)
-                #expect(asked.errorLines.last == "evenkeel: 1 of 2 failed")
+                #expect(asked.errorLines.last == "evenkeel: could not collect facts from 1 of 2 hosts")
                 try #require(try asked.json.at("node").strings == hosts)
                 let (found, lost) = (try asked.json.items[0].at("facts"), try asked.json.items[1])
                 #expect(found.at("kernel").string?.isEmpty == false && found.at("bootID").string?.count == 36)
                 #expect(found.at("disks.path").strings.contains("/"))
                 #expect(lost.at("facts").isNull && lost.at("error").string?.isEmpty == false)
 
-                try await machines.run("\(machines.exec) -- true", exits: 1).says("evenkeel: 1 of 2 failed")
+                try await machines.run("\(machines.exec) -- true", exits: 1).says(
+                    "evenkeel: the command failed on 1 of 2 hosts"
+                )
                 let ran = try await machines.run("\(machines.exec) --output json -- 'exit 3'", exits: 1)
-                #expect(ran.errorLines.last == "evenkeel: 2 of 2 failed")
+                #expect(ran.errorLines.last == "evenkeel: the command failed on 2 of 2 hosts")
                 #expect(try ran.json.at("node").strings == hosts)
                 #expect(try ran.json.at("exitStatus") == [3, .null])
                 #expect(try ran.json.at("error").items.last?.string?.contains(hosts[1]) == true)
@@ -90,7 +92,7 @@ extension EndToEndTests {
         @Test func `a command is stopped at its timeout, and Ctrl-C reports the interrupted machines`() async throws {
             try await withHosts { machines in
                 try await machines.run("\(machines.exec) --timeout 1s -- 'tail -f /dev/null'", exits: 1)
-                    .says("evenkeel: 3 of 3 failed")
+                    .says("evenkeel: the command failed on 3 of 3 hosts")
                 // The script exits only on the first machine, and blocks on the others.
                 let script =
                     "echo out; echo err >&2; mkdir \(machines.scratch.path("first")) && exit; exec tail -f /dev/null"
@@ -98,7 +100,7 @@ extension EndToEndTests {
                 let result = try await machines.tool.run(words, with: .interrupt) { $0.hasSuffix(": err") }
                 result.ends(.exited(130)).prints(exactly: "127.0.79.1: out\n")
                 let last =
-                    "evenkeel: interrupted on 2 of 3 machines: commands that already started may still be running\n"
+                    "evenkeel: interrupted on 2 of 3 machines: commands that had already started may still be running\n"
                 #expect(result.errors.hasSuffix(last), result.transcript)
             }
         }
@@ -148,7 +150,7 @@ extension EndToEndTests {
                 try machines.configure("ssh: {config: ssh_config, user: \(NSUserName())}")
                 let result = try await machines.run("exec --hosts-file hosts --output json -- 'echo hi'")
                 #expect(try result.json.at("node") == ["m1", "m2"])
-                #expect(result.errors.ranges(of: "bindinterface is not supported").count == 1)
+                #expect(result.errors.ranges(of: "ignores the unsupported option bindinterface").count == 1)
             }
         }
     }

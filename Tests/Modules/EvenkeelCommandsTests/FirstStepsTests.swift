@@ -12,7 +12,7 @@ struct FirstStepsTests {
             let login = "--user \(NSUserName()) --port \(site.port) --identity client_key --known-hosts known_hosts"
             let written = try await site.run("init --kubeconfig kubeconfig \(login)")
             // One node of the fake cluster has no machine.
-            written.prints("Login works on 4 of 5 nodes.", "  worker-5: ")
+            written.prints("SSH login succeeded on only 4 of 5 nodes.", "  worker-5: ")
             #expect(written.output.contains("evenkeel plan maintenance --node NODE --playbook os-patch --ssh"))
             #expect(written.output.hasSuffix("Next:  evenkeel doctor --ssh\n"))
             try await site.run("plan maintenance --selector role!=bystander")
@@ -41,13 +41,18 @@ struct FirstStepsTests {
 
     @Test func `the doctor names what has to change before the next releases of Kubernetes`() async throws {
         try await SSHClusterFixture.with { site in
-            try await site.run("doctor", exits: nil).prints("ready for 1.37; 1 thing has to change before 1.38")
+            try await site.run("doctor", exits: nil).prints(
+                "ready for 1.37; 1 thing has to change before you upgrade to 1.38"
+            )
             // One node is unreachable over SSH.
-            try await site.run("doctor --ssh", exits: nil).prints("not fully checked for 1.37", "worker-5 over SSH")
-                .prints(
-                    "worker-1 runs containerd://1.7.24: as of 1.38,",
-                    "(and 4 more findings like it) [next-release]"
-                )
+            try await site.run("doctor --ssh", exits: nil).prints(
+                "readiness for 1.37 was not fully checked",
+                "worker-5 over SSH"
+            )
+            .prints(
+                "worker-1 runs containerd://1.7.24: as of Kubernetes 1.38,",
+                "(and 4 more findings like it) [next-release]"
+            )
         }
     }
 

@@ -25,10 +25,10 @@ struct FreezeTests {
                 to: "up.yaml"
             )
             try await site.run("order make up.yaml --reports reports --file up.order")
-                .says("before the site's next window")
+                .says("but the site's next maintenance window does not open until")
             try await site.order("up.order", "up.yaml", for: "--reports reports")
             try await site.run(Self.deliver, exits: 1).prints(
-                "\(Self.day(21)) 00:00 UTC, after a freeze: year-end closing",
+                "\(Self.day(21)) 00:00 UTC, after a maintenance freeze (year-end closing)",
                 "--valid-for"
             )
             try await site.pollOnce()
@@ -50,7 +50,7 @@ struct FreezeTests {
                 {
                     try site.configure(Self.freeze)
                 }
-                return line.contains("\(Self.day(30)) 01:00 UTC, after a freeze: year-end closing")
+                return line.contains("\(Self.day(30)) 01:00 UTC, after a maintenance freeze (year-end closing)")
             }
             run.ends(.exited(130))
             #expect(site.maintainedNodes.isEmpty)

@@ -69,7 +69,7 @@ extension EndToEndTests {
             PrometheusGateCase(body: vector("NaN"), below: 1, clue: "returned NaN"),
             PrometheusGateCase(body: vector(), below: 1, clue: "returned no data"),
             PrometheusGateCase(body: #"{"data":{"resultType":"scalar","result":[1795413600,"0.2"]}}"#, below: 1),
-            PrometheusGateCase(body: "<html>", below: 1, clue: "no instant vector"),
+            PrometheusGateCase(body: "<html>", below: 1, clue: "did not return an instant vector"),
         ]
 
         @Test(arguments: answers)
@@ -158,7 +158,7 @@ extension EndToEndTests {
                 let hook = HookSettings(triggers: [.finished], target: .webhook("\(server.url)/hook"), retries: 2)
                 let note = try await notify(hook, .finished).first ?? ""
                 #expect(
-                    note.contains("could not notify a hook of finished") && note.contains("returned 500"),
+                    note.contains("could not send the `finished` event to a hook") && note.contains("returned 500"),
                     "\(note)"
                 )
                 #expect(server.requests.count == 3)

@@ -12,7 +12,6 @@ struct HelpTests {
         var command: any ParsableCommand.Type
 
         var testDescription: String { path.joined(separator: " ") }
-        var golden: String { "help-" + path.joined(separator: "-") + ".txt" }
         var text: String { HelpTextShortener.shortened(Evenkeel.helpMessage(for: command, columns: 100)) }
     }
 
@@ -25,9 +24,13 @@ struct HelpTests {
             }
     }
 
-    @Test(arguments: entries)
-    func `a command's help is as recorded`(entry: CommandEntry) throws {
-        try GoldenFile.expect(entry.text + "\n", is: entry.golden)
+    @Test func `the command reference matches the parser`() throws {
+        let sections = Self.entries.map {
+            "## \($0.testDescription)\n\n<!-- help -->\n```\n\($0.text.trimmingCharacters(in: .newlines))\n```\n"
+        }
+        let intro =
+            "# Command reference\n\nThis page is generated from the parser by `HelpTests`. `--help` prints the same texts.\n"
+        try GoldenFile.expect(([intro] + sections).joined(separator: "\n"), isAt: Project.file("docs/commands.md"))
     }
 
     @Test(arguments: entries)
@@ -73,10 +76,6 @@ struct HelpTests {
                 #expect(text.contains(pattern) || isNotNeeded, "\(command) \(name)")
             }
         }
-    }
-
-    @Test func `no help is recorded for a command that is gone`() throws {
-        #expect(try GoldenFile.names(startingWith: "help-") == Set(Self.entries.map(\.golden)))
     }
 
     @Test func `the program itself prints its help and its version on standard output`() async throws {

@@ -86,10 +86,10 @@ struct HistoryNoteTests {
         try await ScratchFolder.with { scratch in
             try await Self.record(in: scratch)
             try await scratch.run("history note 20250101-020000 --state-dir a --excluded", exits: 1)
-                .says("no incident is recorded at that time", "evenkeel report --last 30d --state-dir a")
+                .says("no incident was recorded at that time", "evenkeel report --last 30d --state-dir a")
             try await scratch.run("history note 20250101-010100 --state-dir a --excluded", exits: 1)
-                .says("is only part of incident 20250101-010000", "--workload")
-            try await scratch.run("history note yesterday --state-dir a", exits: 64).says("is not an incident ID")
+                .says("is part of incident 20250101-010000", "--workload")
+            try await scratch.run("history note yesterday --state-dir a", exits: 64).says("invalid incident ID")
             try await scratch.run("\(Self.note) --state-dir a --withdraw --excluded", exits: 64)
         }
     }

@@ -38,7 +38,7 @@ extension RunFeatureTests {
                 try await site.run("run plan.json", exits: 4)
                     .says(
                         "worker-1: stays in service",
-                        "worker-2 cannot pull its image \(Self.image)",
+                        "worker-2 cannot pull image \(Self.image)",
                         "ImagePullBackOff"
                     )
                 await site.expectMaintained(["worker-2", "worker-3", "worker-4"])
@@ -59,7 +59,7 @@ extension RunFeatureTests {
                 ]
                 await site.send("POST", "/api/v1/namespaces/data/pods", leftover)
                 #expect(await pullPods(site) == ["evenkeel-pull-worker-3"])
-                try await site.finish("run plan.json").says("worker-2: pre-pulled the image of shop/solo in")
+                try await site.finish("run plan.json").says("worker-2: pre-pulled the image for shop/solo in")
                 #expect(await pullPods(site) == [])
             }
         }
@@ -75,15 +75,15 @@ extension RunFeatureTests {
                     }
                 )
                 try await site.run("drain worker-1", exits: 4).says(
-                    "stays in service: shop/solo-",
-                    "pre-pulled the image of"
+                    "stays in service because shop/solo-",
+                    "pre-pulled the image for"
                 )
             }
         }
 
         @Test func `a drain refuses to evict the last pod that would not come back`() async throws {
             try await SSHClusterFixture.with(cluster: Self.cluster { $0.lostImages = [Self.image] }) { site in
-                try await site.run("drain worker-1", exits: 4).says("worker-2 cannot pull its image \(Self.image)")
+                try await site.run("drain worker-1", exits: 4).says("worker-2 cannot pull image \(Self.image)")
                 #expect(await !hasMovedSolo(site))
                 #expect(await site.cordoned() == [])
             }
@@ -92,7 +92,7 @@ extension RunFeatureTests {
         @Test func `without the right to create pods, a drain says so once and continues`() async throws {
             try await SSHClusterFixture.with(cluster: Self.cluster { $0.forbidsPodCreation = true }) { site in
                 let result = try await site.run("drain worker-1")
-                #expect(result.errorLines.count { $0.contains("are not pre-pulled") } == 1)
+                #expect(result.errorLines.count { $0.contains("cannot pre-pull images") } == 1)
                 #expect(await hasMovedSolo(site))
             }
         }

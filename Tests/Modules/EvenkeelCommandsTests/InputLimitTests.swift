@@ -11,10 +11,10 @@ struct InputLimitTests {
         """
 
     @Test(arguments: [
-        (sparse, "\"$0\" plan show big", "big: is larger than 4 GiB"),
+        (sparse, "\"$0\" plan show big", "big: exceeds the size limit of 4 GiB"),
         (sparse, "\"$0\" plan maintenance --snapshot big", "big contains no Kubernetes objects"),
-        (sparse, "\"$0\" doctor --kubeconfig big", "big: is larger than 64 MiB"),
-        (sparse, "\"$0\" order show big", "big: is larger than 256 MiB"),
+        (sparse, "\"$0\" doctor --kubeconfig big", "big: exceeds the size limit of 64 MiB"),
+        (sparse, "\"$0\" order show big", "big: exceeds the size limit of 256 MiB"),
         ("true", "\"$0\" plan show /dev/zero", "/dev/zero: needs at least"),
         ("true", "\"$0\" plan maintenance --snapshot /dev/zero", "/dev/zero contains no Kubernetes objects"),
         ("true", "yes '{}' 2>/dev/null | \"$0\" plan maintenance --snapshot -", "standard input: needs at least"),
@@ -24,7 +24,7 @@ struct InputLimitTests {
         ),
         ("start='{'; " + packed, "\"$0\" plan maintenance --snapshot big", "big: needs at least"),
         ("start=''; " + packed, "\"$0\" plan maintenance --snapshot big", "big contains no Kubernetes objects"),
-        ("start=''; " + packed, "\"$0\" history import big --state-dir s", "big: is not a text file"),
+        ("start=''; " + packed, "\"$0\" history import big --state-dir s", "big is not a text file"),
     ])
     func `input past a limit is refused in one line`(setUp: String, command: String, message: String) async throws {
         try await ScratchFolder.with { scratch in

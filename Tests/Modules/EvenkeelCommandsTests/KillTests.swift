@@ -28,7 +28,7 @@ extension EndToEndTests {
 
         @Test(.thorough) func `a run that is killed repeatedly still finishes`() async throws {
             let texts = [
-                ": cordoned", ": evicting ", "drained", ": done", ": uncordoned", "checked against the live cluster",
+                ": cordoned", ": evicting ", "drained", ": done", ": uncordoned", "the live cluster",
                 ": evicting ",
             ]
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
@@ -68,7 +68,7 @@ extension EndToEndTests {
                     return true
                 }
                 killed.ends(.signaled(9))
-                try await site.intervene(with: "run plan.json", at: "continues run-") { _ in
+                try await site.intervene(with: "run plan.json", at: "resuming run-") { _ in
                     #expect(site.scratch.lines("begun").count == 1)
                     try gate.open()
                 }

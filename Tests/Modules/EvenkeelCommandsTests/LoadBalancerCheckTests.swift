@@ -45,8 +45,8 @@ struct LoadBalancerCheckTests {
         #expect(plan.nodes.sorted() == ["w1", "w2"])
         let finding = try #require(plan.obstacles.first)
         #expect(finding.rule == .lastServer)
-        #expect(finding.message == "w3 hosts the last healthy server of web in the load balancer: web/w3")
-        #expect(finding.fix == "bring one of these servers UP in the load balancer, and plan again: web/w1, web/w2")
+        #expect(finding.message == "w3 hosts the last healthy server in load balancer backend web (web/w3)")
+        #expect(finding.fix == "restore another server in that backend (web/w1, web/w2), then plan again")
         for text in [finding.problem, finding.advice] { #expect(ReportLanguage.ko.text(text) != "\(text)") }
     }
 

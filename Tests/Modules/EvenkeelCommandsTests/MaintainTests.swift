@@ -67,11 +67,11 @@ extension UnattendedTests {
                 try await site.run("status").prints(
                     "No run is recorded",
                     "last window failed",
-                    "could not be delivered"
+                    "hook delivery is still pending"
                 )
                 try site.scratch.remove("down")
                 try await site.run("maintain --once", exits: 6)
-                #expect(site.hooks.contains("no nodes are matched by selector pool=none"), "\(site.hooks)")
+                #expect(site.hooks.contains("no nodes match the selector `pool=none`"), "\(site.hooks)")
                 #expect(try await site.status().at("maintenance.undeliveredNotices") == 0)
             }
         }
@@ -84,7 +84,9 @@ extension UnattendedTests {
                 try await site.run("maintain --once --state-dir first", exits: 1)
                 #expect(site.hooks.contains("secret TOKEN is missing"), "\(site.hooks)")
                 try site.configure("secrets: secrets")
-                try await site.run("maintain --once --state-dir second", exits: 6).says("the node still needs")
+                try await site.run("maintain --once --state-dir second", exits: 6).says(
+                    "its `needed` script still reports pending work"
+                )
                 await site.expectDoneOnce()
                 #expect(try !site.scratch.text("second/maintenance/count.json").contains("sesame"))
             }
@@ -103,7 +105,10 @@ extension UnattendedTests {
                 try await site.run("maintain --once", exits: 6).says("partly done", "worker-2")
                 await site.expectMaintained(["worker-1", "worker-3", "worker-4"])
                 #expect(try await site.status().at("state") == "finished")
-                #expect(try await site.lastOutcome() == "partlyDone" && site.hooks.contains("worker-2 was not done"))
+                #expect(
+                    try await site.lastOutcome() == "partlyDone"
+                        && site.hooks.contains("maintenance of worker-2 was not completed")
+                )
             }
         }
 
@@ -131,7 +136,10 @@ extension UnattendedTests {
                 try await site.run("pause").prints("is paused")
                 try site.scratch.replace(", paused: true", with: "", in: "evenkeel.yaml")
                 try await site.run("maintain --once", exits: 4)
-                #expect(site.maintainedNodes.isEmpty && site.hooks.contains("it was paused by ops@"), "\(site.hooks)")
+                #expect(
+                    site.maintainedNodes.isEmpty && site.hooks.contains("maintenance was paused by ops@"),
+                    "\(site.hooks)"
+                )
                 try await site.finish("resume --window 'daily 00:00-24:00'")
             }
         }
@@ -153,7 +161,7 @@ extension UnattendedTests {
                 try site.maintainAlways("selector: role!=bystander, paused: true")
                 let gate = try StepGate(site.scratch)
                 _ = try await site.tool.run(["run", "plan.json", "--maintenance", "count"]) { line in
-                    if line.contains("pausing safely") { try gate.open() }
+                    if line.contains("pausing; nodes in maintenance will finish first") { try gate.open() }
                     if line.contains(": drained") {
                         try await site.run("maintain --once", exits: 6)
                             .says("because its `maintenance` entry is paused")
@@ -206,11 +214,11 @@ extension UnattendedTests {
                     try site.scratch.replace(window.text, with: next.text, in: "evenkeel.yaml")
                     window = next
                 }
-                try await site.run("maintain --once", exits: 4).says("the last run needs attention")
+                try await site.run("maintain --once", exits: 4).says("because the last run (", ") needs attention")
                 try await site.run("abort", exits: nil)
                 try openWindow(until: 180)
                 try await site.run("maintain --once", exits: 6).says(
-                    "neither the playbook nor the updates have changed"
+                    "the playbook and pending package updates have not changed"
                 )
                 #expect(try site.scratch.text("serviced.tries") == "\n")
                 try site.scratch.replace(old, with: new, in: old.hasPrefix("tool") ? "mirror" : "count.yaml")
@@ -229,7 +237,10 @@ extension UnattendedTests {
                 try await site.plan()
                 try await site.runInNewPod(state: "first").ends(.exited(4))
                 await site.send("DELETE", "/api/v1/namespaces/kube-system/configmaps/evenkeel-maintenance")
-                try await site.runInNewPod(state: "second").ends(.exited(4)).says("the last run needs attention")
+                try await site.runInNewPod(state: "second").ends(.exited(4)).says(
+                    "because the last run (",
+                    ") needs attention"
+                )
                 #expect(try site.scratch.text("serviced.tries") == "\n")
                 try await site.runInNewPod("abort \(site.fromCluster())", state: "second").ends(.exited(4))
                 #expect(try await site.status("--state-dir second").at("state") == "aborted")

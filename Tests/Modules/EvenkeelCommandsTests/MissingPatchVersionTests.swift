@@ -24,11 +24,11 @@ struct MissingPatchVersionTests {
     static let upgradePaths: [(target: String, versions: [String], end: String)] = [
         (
             "1.36", ["1.34", "1.34", "1.35", "1.36"],
-            "v1.36, v1.34, v1.35 without a patch version: use, for example, --to 1.36.1 --through 1.34.1 --through 1.35.1"
+            "v1.36, v1.34, v1.35 without a patch version: specify one, as in --to 1.36.1 --through 1.34.1 --through 1.35.1"
         ),
         (
             "1.36.2", ["1.34.8", "1.35", "1.36.2"],
-            "v1.35 without a patch version: use, for example, --to 1.36.2 --through 1.34.8 --through 1.35.1"
+            "v1.35 without a patch version: specify one, as in --to 1.36.2 --through 1.34.8 --through 1.35.1"
         ),
     ]
 

@@ -7,7 +7,7 @@ struct NodeLimitTests {
     private let plan = "plan maintenance --snapshot shop.json"
 
     @Test(arguments: [
-        ("policy: {skip: [worker1]}", "policy.skip: worker1"),
+        ("policy: {skip: [worker1]}", "policy.skip lists `worker1`"),
         ("policy: {pools: [{label: pool=gpus, maxOut: 1}]}", "policy.pools: pool=gpus"),
         ("nodes: [{match: {name: 'wroker-*'}, ssh: {port: 2222}}]", "wroker-*"),
         ("nodes: [{match: {label: pool=gpus}, ssh: {port: 2222}}]", "pool=gpus"),

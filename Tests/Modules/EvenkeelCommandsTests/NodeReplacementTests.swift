@@ -58,14 +58,16 @@ extension RunFeatureTests {
                 try await site.savePlan("replace gpu-1 --with spare-1 --delete-node")
                 try await site.run(run)
                 await expectReplaced(site)
-                try await history(site).prints("spare-1 now has this node's labels and other metadata")
+                try await history(site).prints("copied labels and other metadata to its replacement, spare-1")
             }
         }
 
         @Test func `a run killed after the metadata copy resumes, and by default keeps the old node`() async throws {
             try await withGPU { site in
                 try await site.savePlan("replace gpu-1 --with spare-1")
-                _ = try await site.tool.run(run.unwrapped) { $0.contains("spare-1 now has this node's labels") }
+                _ = try await site.tool.run(run.unwrapped) {
+                    $0.contains("copied labels and other metadata to its replacement, spare-1")
+                }
                 try await site.run(run)
                 await expectMetadataCopied("spare-1", zone: "b", site)
                 #expect(await site.cordoned() == ["gpu-1"])

@@ -72,7 +72,7 @@ extension RunFeatureTests {
             try await withSite { site in
                 try await LocalEtcdCluster.with(site.scratch) { etcd in
                     let (doctor, dead) = (
-                        "doctor --ssh --output json", "does not respond on any reachable control-plane node"
+                        "doctor --ssh --output json", "this etcd member is not responding"
                     )
                     try await site.run(doctor, exits: nil).prints("responds at 127.0.79.3").omits(dead)
                     try site.configure("machines: [{name: outside, address: 127.0.79.3, role: etcd}]")

@@ -33,7 +33,7 @@ extension EndToEndTests {
                     )
                 let before = await site.pods(on: "solo")
                 let waiver = "--waive 'one-node-budget solo until 2099-12-24: announced'"
-                try await site.run("drain solo --dry-run \(waiver)").prints("one-node-budget is waived")
+                try await site.run("drain solo --dry-run \(waiver)").prints("the `one-node-budget` waiver bypasses")
                 try await site.plan(waiver)
                 try await site.run("run plan.json").says("one-node-budget is waived for solo")
                 await site.expectMaintained(["solo"])

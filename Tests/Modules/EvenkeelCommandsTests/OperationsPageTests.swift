@@ -8,27 +8,36 @@ struct OperationsPageTests {
     /// in virtual time.
     private static let virtual = [
         "FAILED while being prepared: …": "a node that cannot be prepared does not hold the others up",
-        "…, which must finish before the other nodes, …":
+        "… must finish before the other nodes can start, but it …":
             "the run halts if the node that must go first fails or is skipped",
-        "Ready, but not operational … after its steps: …": "a node is back once its agents, devices and drivers are",
-        "no pod has started on the node … after its steps": "the probe pod keeps the node cordoned",
-        "a connection that worked before maintenance now fails: …": "a node whose probe pod has lost a connection",
-        "… would receive pods, but cannot start one: …": "a node that could start no pod before the run",
-        "its machine has lost: …": "a loss keeps the first node cordoned",
-        "its pod environment degraded after maintenance: …": "each user of a pod must be able to read its files",
-        "its next start would fail: …": "a setting that breaks the next start of sshd is a new problem",
-        "a new login fails: …": "a refused new login is an error",
-        "step … is suspected": "the command of the halt returns the failed node to service",
-        "cannot record the state of … before its steps": "a bad step harms one node",
-        "… worked before maintenance, but now fails: …": "a probe that fails after a step fails the node",
-        "was uncordoned, but …": "without the right to create pods, the first pod finds it",
-        "returned to service, but has been NotReady for …": "a maintained node that stays NotReady fails",
+        "the node is Ready, but still not operational … after maintenance (…)":
+            "a node is back once its agents, devices and drivers are",
+        "no pod has started on the node in the … since maintenance ended": "the probe pod keeps the node cordoned",
+        "…; the check … passed before maintenance": "a node whose probe pod has lost a connection",
+        "… would receive evicted pods, but cannot start a probe pod (…)":
+            "a node that could start no pod before the run",
+        "the machine lost … during maintenance": "a loss keeps the first node cordoned",
+        "…; Evenkeel's test pod did not have this problem before maintenance":
+            "each user of a pod must be able to read its files",
+        "maintenance left a problem that will affect the next reboot (…)":
+            "a setting that breaks the next start of sshd is a new problem",
+        "new SSH logins fail: …": "a refused new login is an error",
+        "likely cause: step …": "the command of the halt returns the failed node to service",
+        "cannot record the state of … before running the playbook": "a bad step harms one node",
+        "… is failing (…), although it worked before maintenance": "a probe that fails after a step fails the node",
+        "… is failing after the node was uncordoned: …": "without the right to create pods, the first pod finds it",
+        "the node returned to service, but has been NotReady for …": "a maintained node that stays NotReady fails",
         "the maintenance window has closed: …":
             "with the pause policy, nodes in maintenance stop after their step until the next window",
         "the canary wave did not stay healthy: …": "a degraded workload after the canary delays the next wave",
         "gate “…”: …": "a gate that stays closed halts the run before any cordon",
-        "… is the last serving pod, and its replacement might not start: …":
+        "… is its workload's last healthy pod, and a replacement might not start, because …":
             "a node whose last pod would not come back is passed over",
+        "the kubelet still reports version …": "still reports kubelet …",
+        "wave N was still not safe to start after …": "wave N could not be proven safe within …",
+        "the drain timed out after …": "not drained within …",
+        "… the policy does not allow automatic replanning when the cluster changes":
+            "… the policy is to halt on drift",
         "The run is on another computer": "status, logs and report show a run that only the cluster has",
         "The clock was changed": "a run survives a clock jump, and journal timestamps never go back",
     ]

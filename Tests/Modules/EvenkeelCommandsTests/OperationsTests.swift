@@ -51,7 +51,7 @@ extension EndToEndTests {
                 let stopped = try await site.tool.run("run plan.json --verbose".unwrapped, with: signal) {
                     $0.contains(": evicting ")
                 }
-                stopped.ends(.exited(130)).says("pausing safely").says("paused safely")
+                stopped.ends(.exited(130)).says("pausing; nodes in maintenance will finish first").says("paused safely")
                 #expect(await site.cordoned().isEmpty)
                 try await site.finish()
             }
@@ -68,7 +68,7 @@ extension EndToEndTests {
         @Test func `a run with until-wave stops with all nodes in service, and resume continues`() async throws {
             try await SSHClusterFixture.planned { site in
                 try await site.run("run plan.json --until-wave 1").says(
-                    "wave 1 is done, and the run was set to stop there"
+                    "wave 1 is done; stopping as requested"
                 )
                 #expect(await site.cordoned().isEmpty)
                 try await site.run("status", exits: nil).prints("PAUSED")
@@ -95,7 +95,7 @@ extension EndToEndTests {
                     $0.hasPrefix("web")
                 }
                 for pod in pods { await site.hold(pod) }
-                try await site.run(site.withShortTimeouts(), exits: 4).says("not drained within 3", "shop/web-")
+                try await site.run(site.withShortTimeouts(), exits: 4).says("the drain timed out after 3", "shop/web-")
                 for pod in pods { await site.hold(pod, false) }
                 try await site.finish()
             }
@@ -105,7 +105,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.with { site in
                 await site.holdStarts(true)
                 try await site.run(site.withShortTimeouts("drain worker-1"), exits: 4)
-                    .says("drained, but ", "2 of 3 pods healthy")
+                    .says("all pods were evicted, but ", "too few healthy pods (2 of 3)")
                 await site.holdStarts(false)
                 try await site.run("drain worker-1")
             }
@@ -118,7 +118,7 @@ extension EndToEndTests {
                     dead = node
                     await site.setReady(node, false)
                 }
-                halted.says("\(dead): not Ready 2")
+                halted.says("\(dead): the node is still not Ready 2")
                 #expect(await site.cordoned() == [dead])
                 await site.setReady(dead, true)
                 try await site.finish()
@@ -129,7 +129,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.with { site in
                 try await site.savePlan("upgrade --to 1.36.2 \(SSHClusterFixture.selection)")
                 try await site.run(site.withShortTimeouts(), exits: 4).says(
-                    "still reports kubelet v1.35.4, not v1.36.2"
+                    "the kubelet still reports version v1.35.4 instead of v1.36.2"
                 )
                 await site.setKubelet("v1.36.2")
                 // All nodes now report the target version, so the remaining ones need no work.
@@ -142,7 +142,9 @@ extension EndToEndTests {
         @Test func `wave N could not be proven safe within …`() async throws {
             try await SSHClusterFixture.planned { site in
                 for node in ["worker-4", SSHClusterFixture.bystander] { await site.takeDown(node) }
-                try await site.run(site.withShortTimeouts(), exits: 4).says("wave 1 could not be proven safe within 3")
+                try await site.run(site.withShortTimeouts(), exits: 4).says(
+                    "wave 1 was still not safe to start after 3"
+                )
                 #expect(await site.cordoned().isEmpty)
                 for node in ["worker-4", SSHClusterFixture.bystander] { await site.bringBack(node) }
                 try await site.finish()
@@ -158,7 +160,9 @@ extension EndToEndTests {
                     gone = node == "worker-4" ? "worker-3" : "worker-4"
                     await site.delete(gone)
                 }
-                halted.says("\(gone) is no longer in the cluster, and the policy is to halt on drift")
+                halted.says(
+                    "\(gone) is no longer in the cluster; the policy requires a halt when the cluster drifts from the plan"
+                )
                 try await site.run("resume --on-drift replan")
                 await site.expectMaintained(SSHClusterFixture.workers.filter { $0 != gone })
             }
@@ -177,7 +181,7 @@ extension EndToEndTests {
                 try await site.whileStepWaits(in: site.withShortTimeouts(), exits: 4) { _ in
                     await site.takeDown(SSHClusterFixture.bystander)
                 }
-                .says("after wave 1, ", " has only 2 of 3")
+                .says("after wave 1, ", " has too few healthy pods (2 of 3")
                 await site.bringBack(SSHClusterFixture.bystander)
                 try await site.finish()
             }
@@ -244,7 +248,7 @@ extension EndToEndTests {
                 try site.touchJournal()
                 try await site.kill("resume", at: "uncordoned")
                 try site.scratch.remove(SSHClusterFixture.journal + "-wal", SSHClusterFixture.journal + "-shm")
-                let clue = "journal.sqlite-wal may have been deleted"
+                let clue = "journal.sqlite-wal may have been lost"
                 try await site.expectRefusal(by: "resume", "abort", saying: clue, isOneLine: false)
                 try await site.finishFromCluster()
             }
@@ -253,7 +257,10 @@ extension EndToEndTests {
         @Test func `A newer release wrote the state folder`() async throws {
             try await SSHClusterFixture.killed { site in
                 try site.touchJournal("INSERT INTO grdb_migrations VALUES ('99 of a release to come')")
-                try await site.expectRefusal(by: "resume", saying: "was written by a newer evenkeel: use that release")
+                try await site.expectRefusal(
+                    by: "resume",
+                    saying: "was written by a newer version of Evenkeel; upgrade Evenkeel"
+                )
                 // Remove the marker to stand in for the newer release, which can read the folder.
                 try site.touchJournal("DELETE FROM grdb_migrations WHERE identifier LIKE '99%'")
                 try await site.finish()

@@ -29,7 +29,7 @@ extension SSHClusterFixture {
         try writeOperatorPlaybook(timeout: timeout)
         try await plan("--max-out 1")
         try await kill("run plan.json --verbose --state-dir \(state)", at: "installer has begun")
-            .says("runs code on this host, with your keys: \u{201C}run the installer\u{201D}")
+            .says("runs code on this host, with access to your keys (steps: \u{201C}run the installer\u{201D})")
     }
 
     fileprivate var colleague: EvenkeelProcess {
@@ -51,11 +51,13 @@ extension RunFeatureTests {
                     try await site.run("\(command) --from-cluster --state-dir b", exits: 1)
                         .says("run the installer", SSHClusterFixture.key)
                 }
-                try await site.run("resume --state-dir b", exits: 1).says("no run was started here")
+                try await site.run("resume --state-dir b", exits: 1).says("no local run found")
                 #expect(await site.writes() == writes)
                 try site.configure(SSHClusterFixture.key)
                 try site.scratch.write("", to: "go")
-                try await site.run("resume --from-cluster --state-dir b", exits: 1).says("with the operator's keys")
+                try await site.run("resume --from-cluster --state-dir b", exits: 1).says(
+                    "with access to the operator's keys"
+                )
                 try await site.finish("resume \(site.fromCluster()) --state-dir b")
             }
         }
@@ -70,12 +72,12 @@ extension RunFeatureTests {
                     let result = try await site.colleague.run(
                         "\(command) \(site.fromCluster()) --state-dir b".unwrapped
                     )
-                    result.ends(.exited(1)).says("may still be running at ops@", "nothing was taken over")
-                    let time = try #require(result.errors.firstMatch(of: /retry after (\S{19})/))
+                    result.ends(.exited(1)).says("may still be running at ops@", "the run was not taken over")
+                    let time = try #require(result.errors.firstMatch(of: /Retry after (\S{19})/))
                     let end = try Date(String(time.1) + "Z", strategy: .iso8601)
                     #expect((3500...3600).contains(end.timeIntervalSinceNow), result.transcript)
                 }
-                try await site.run("resume --state-dir b", exits: 1).says("no run was started here")
+                try await site.run("resume --state-dir b", exits: 1).says("no local run found")
             }
         }
 
@@ -100,7 +102,7 @@ extension RunFeatureTests {
                 }
                 try await takeOver(answer: "n").prints(
                     "\u{201C}chart\u{201D} may still be running",
-                    "nothing was taken over"
+                    "the run was not taken over"
                 )
                 #expect(site.maintainedNodes.isEmpty)
                 try site.scratch.write("", to: "go")
@@ -128,14 +130,14 @@ extension RunFeatureTests {
                 try await site.plan("--max-out 1")
                 try await site.order("orders/1.order")
                 try await site.run("order show orders/1.order")
-                    .prints("operator's keys: \u{201C}run the installer\u{201D}", SSHClusterFixture.key)
-                try await site.pollOnce().says("1.order: refused", SSHClusterFixture.key)
+                    .prints("operator's keys (steps: \u{201C}run the installer\u{201D})", SSHClusterFixture.key)
+                try await site.pollOnce().says("refused 1.order:", SSHClusterFixture.key)
                 try await site.overview().prints("needs attention")
                 #expect(site.maintainedNodes.isEmpty)
 
                 try await site.run("run plan.json --until-wave 1 --state-dir state")
                 try await site.order("orders/2.order", "--action resume --serial 2")
-                try await site.pollOnce().says("the playbook of the run runs code on this host")
+                try await site.pollOnce().says("the playbook for the run has steps that run on this host")
                 #expect(site.maintainedNodes.count == 1)
 
                 try site.configure(SSHClusterFixture.key)
@@ -154,10 +156,10 @@ extension RunFeatureTests {
                 let entry = "maintenance: [{playbook: count.yaml, selector: role!=bystander}]\n"
                 try site.scratch.write(entry + SSHClusterFixture.key + "\n", to: "patches.yaml")
                 try await site.run("order make patches.yaml --action maintain --cluster-id a --serial 1 -o x", exits: 1)
-                    .says("accepts only `maintenance`")
+                    .says("must contain only a `maintenance` section")
                 try site.scratch.write(entry, to: "patches.yaml")
                 try await site.order("orders/1.order", "patches.yaml --action maintain")
-                try await site.pollOnce().says("1.order: refused", "\u{201C}look\u{201D}")
+                try await site.pollOnce().says("refused 1.order:", "\u{201C}look\u{201D}")
                 #expect(!site.scratch.has("looked") && site.maintainedNodes.isEmpty)
                 try site.configure(SSHClusterFixture.key)
                 try await site.finish(SSHClusterFixture.pollOnce)

@@ -33,7 +33,7 @@ extension RunFeatureTests {
                 try await site.kill("run plan.json", at: "| started")
                 try await site.intervene(
                     with: "resume",
-                    at: "another Evenkeel script is still running on the machine"
+                    at: "blocked by another Evenkeel script that is still running on the machine"
                 ) { _ in
                     #expect(site.scratch.lines("begun").count == 1)
                     try gate.open()
@@ -54,7 +54,7 @@ extension RunFeatureTests {
                 await site.releaseLease()
                 try await site.intervene(
                     with: "resume \(site.fromCluster())",
-                    at: "another Evenkeel script is still running on the machine"
+                    at: "blocked by another Evenkeel script that is still running on the machine"
                 ) { _ in
                     try gate.open()
                 }
@@ -72,9 +72,10 @@ extension RunFeatureTests {
                 try await site.kill("run plan.json", at: "has begun")
                 await site.releaseLease()
                 try await site.run("run plan.json --state-dir other", exits: 1).says(
-                    "may still be running in the unfinished run-"
+                    "may still be running in the unfinished run run-",
+                    " by ops@"
                 )
-                try await site.intervene(with: "abort", at: "its script is still running") { _ in
+                try await site.intervene(with: "abort", at: "the step's script is still running") { _ in
                     try site.scratch.write("", to: "go")
                 }
                 #expect(site.scratch.has("ended"))

@@ -38,7 +38,7 @@ extension UnattendedTests {
                     "order make --action renew --program next --reports \(SSHClusterFixture.reports) -o 2.order",
                     exits: 1
                 )
-                .says("the site would refuse")
+                .says("the site would reject this order")
             }
         }
 
@@ -69,7 +69,7 @@ extension UnattendedTests {
                     "ln secrets",
                 ] {
                     try await site.shell("rm -f wanted; \(way) wanted")
-                    try await site.pollOnce().says("1.order: refused", "is a site secret")
+                    try await site.pollOnce().says("refused 1.order:", "this site treats the file as a secret")
                 }
                 #expect(!site.scratch.has("sent"))
                 try site.limitOrders("allowedFiles: [secrets]")
@@ -86,7 +86,7 @@ extension UnattendedTests {
                 try site.configure(#"windows: ["daily 00:00-24:00"]"#)
                 try site.scratch.write("maintenance: [{playbook: count.yaml, selector: role!=bystander}]", to: "m.yaml")
                 try await site.order("orders/1.order", "m.yaml --action maintain")
-                try await site.run(SSHClusterFixture.pollOnce, exits: nil).says("is a site secret")
+                try await site.run(SSHClusterFixture.pollOnce, exits: nil).says("this site treats the file as a secret")
                 #expect(!site.scratch.has("sent"))
             }
         }
@@ -96,10 +96,10 @@ extension UnattendedTests {
                 try site.scratch.write("plain\n", to: "a.conf")
                 try await site.planUpload("file: \(site.scratch.path("a.conf"))")
                 try await site.order("orders/1.order")
-                try await site.pollOnce().says("1.order: refused", "orders.uploadFolders")
+                try await site.pollOnce().says("refused 1.order:", "orders.uploadFolders")
                 try await site.planUpload("file: \(site.scratch.path("only-at-the-site"))")
                 try await site.run("order make plan.json --reports \(SSHClusterFixture.reports) -o x.order", exits: 1)
-                    .says("the site would refuse", "orders.uploadFolders")
+                    .says("the site would reject this order", "orders.uploadFolders")
                 try await site.planUpload("file: a.conf")
                 try await site.order("2.order", "plan.json --serial 2")
                 try await site.run("bundle 2.order --file orders/2.bundle")
@@ -115,11 +115,11 @@ extension UnattendedTests {
                 )
                 let make = "order make plan.json --cluster-id a --serial 1 -o 1.order"
                 try await site.planUpload("folder: files")
-                try await site.run(make).says("files/c is a symlink that points outside", "files/d is a pipe").omits(
+                try await site.run(make).says("files/c is a symlink to a path outside", "files/d is a pipe").omits(
                     "files/b"
                 )
                 try await site.planUpload("file: files/../files/a")
-                try await site.run(make, exits: 1).says("the site would refuse")
+                try await site.run(make, exits: 1).says("the site would reject this order")
             }
         }
 
@@ -141,7 +141,7 @@ extension UnattendedTests {
                 try site.scratch.replace(#"reports: "reports", "#, with: "", in: "evenkeel.yaml")
                 try await site.order("orders/3.order", "--action check")
                 let sent = try site.scratch.names(in: SSHClusterFixture.reports)
-                try await site.pollOnce().says("order 3, check")
+                try await site.pollOnce().says("order 3 (action: check)")
                 #expect(try site.scratch.names(in: SSHClusterFixture.reports) == sent)
             }
         }

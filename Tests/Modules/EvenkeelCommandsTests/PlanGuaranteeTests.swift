@@ -22,7 +22,7 @@ extension RunFeatureTests {
                     withDestinationPath: playbooks
                 )
                 for line in [line] + (2...4).map({ "plan maintenance --canary 1:10m --max-out \($0)" }) {
-                    try await site.run(line).prints("All 12 nodes", "canary, observed 10 min").omits(
+                    try await site.run(line).prints("All 12 nodes", "canary, observed for 10 min").omits(
                         "failed verification"
                     )
                 }
@@ -59,9 +59,10 @@ extension RunFeatureTests {
             try await SSHClusterFixture.planned(script: "exit 1") { site in
                 try site.configure("maintenance: [{name: patch, playbook: count.yaml, paused: \(isPaused)}]")
                 try await site.run("run plan.json", exits: 4)
-                let result = try await site.run("abort", exits: nil).says("is aborted")
+                let result = try await site.run("abort", exits: nil).says("was aborted")
                 let isMentioned =
-                    result.errors.contains("will retry patch") && result.errors.contains("`paused: true`")
+                    result.errors.contains("will retry \u{201C}patch\u{201D}")
+                    && result.errors.contains("`paused: true`")
                 #expect(isMentioned != isPaused)
             }
         }

@@ -57,7 +57,10 @@ struct PlanOutputTests {
     @Test(arguments: [
         ("pol=gpu", "kubernetes.io/hostname"), ("kubernetes.io/hostname=worker-9", "worker-3"),
         ("zone=a", "topology.kubernetes.io/zone"),
-        ("topology.kubernetes.io/zone=a,kubernetes.io/hostname=worker-3", "no node matches all"),
+        (
+            "topology.kubernetes.io/zone=a,kubernetes.io/hostname=worker-3",
+            "no node meets all of the requirements at once"
+        ),
     ])
     func `a selector that matches no node is refused, and suggests existing labels`(
         selector: String,
@@ -71,7 +74,9 @@ struct PlanOutputTests {
 
     @Test func `an intermediate version that no node needs is reported`() async throws {
         let line = "plan upgrade --snapshot shop.json --to 1.36.2 --through 1.35.6"
-        try await SmallShopSnapshot.with { try await $0.run(line).says("--through 1.35.6", "passes through v1.36.2") }
+        try await SmallShopSnapshot.with {
+            try await $0.run(line).says("--through 1.35.6", "not on the upgrade path (v1.36.2)")
+        }
     }
 
     @Test func `the exit code is 3 if obstacles block every node`() async throws {

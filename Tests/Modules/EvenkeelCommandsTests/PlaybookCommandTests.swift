@@ -40,7 +40,9 @@ extension EndToEndTests {
                     .prints("b.yaml:4:5: steps[0].rum: unknown key `rum` (did you mean `run`?)")
                     .prints("b.yaml:5:14: steps[0].timeout: expected a duration, found `5`")
                     .prints("c.yaml:4:10: step \u{201C}s\u{201D}, run: ", "d.yaml: playbook not found")
-                #expect(result.errors == "evenkeel: 4 of 4 playbooks are invalid: fix the problems listed\n")
+                #expect(
+                    result.errors == "evenkeel: validation failed for 4 of 4 playbooks: fix the problems listed above\n"
+                )
 
                 try scratch.write("name: b\nsteps:\n  - name: s\n    check: exit 1\n    rum: true\n", to: "b.yaml")
                 let files = try await scratch.run("playbook check b.yaml --output json", exits: 1).json

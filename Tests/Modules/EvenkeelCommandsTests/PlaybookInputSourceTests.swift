@@ -63,8 +63,11 @@ struct PlaybookInputSourceTests {
     @Test(arguments: [("TOKEN=one\nTOKEN=two\n", ""), ("TOKEN=x\nMIRROR=one\n", "--input MIRROR=two")])
     func `two values for one input are refused, and are not shown`(text: String, option: String) async {
         let error = await #expect(throws: UserError.self) { try await work(file: text, option) }
-        #expect(error?.description.contains(": remove one of the") == true)
-        #expect(error?.description.contains("two") == false)
+        #expect(
+            error?.description.contains(option.isEmpty ? "; remove one of the two lines" : ": remove one of the values")
+                == true
+        )
+        #expect(error?.description.replacing("the two lines", with: "").contains("two") == false)
     }
 
     @Test func `quotes around a whole value are no part of it`() async throws {
@@ -162,7 +165,7 @@ struct PlaybookInputSourceTests {
         }
         let first = UploadedFileTracker([hand(["a.deb": "1", "b.deb": "1"])])
         let changes = first.changes(in: ["a.deb": "2", "b.deb": "1", "c.deb": "1"], abort: "evenkeel abort")
-        #expect(changes.count == 1 && changes.first?.hasPrefix("a.deb has changed") == true)
+        #expect(changes.count == 1 && changes.first?.hasPrefix("a.deb changed during the run") == true)
         // The record keeps the checksums of files that were not uploaded again.
         let record = first.digestsToStore(of: ["a.deb": "2"])
         #expect(record == ["a.deb": "2", "b.deb": "1"])
@@ -188,6 +191,9 @@ struct PlaybookInputSourceTests {
         ]
         let memory = UploadedFileTracker(events, steps: ["w-1": [0], "w-2": [0], "w-3": [1]])
         let note = try #require(memory.changes(in: ["a.deb": "2"], abort: "evenkeel abort").first)
-        #expect(note.contains("as on w-2; copy the file to those nodes manually") && note.contains("`evenkeel abort`"))
+        #expect(
+            note.contains("but w-2 received the old one. Copy the new version there")
+                && note.contains("`evenkeel abort`")
+        )
     }
 }

@@ -26,14 +26,14 @@ import Testing
             let result = try await scratch.tool.run(arguments, with: .interrupt) { line in
                 if line.hasPrefix("  . /") { setup = line }
                 if line.contains("are isolated from this host") { isIsolated = true }
-                guard line.contains("Ctrl-C ends the cluster") else { return false }
+                guard line.contains("Press Ctrl-C to stop the cluster") else { return false }
                 // The cluster must also end after an error.
                 do { try await body(SecondTerminal(scratch: scratch, setup: setup, isIsolated: isIsolated)) } catch {
                     Issue.record(error)
                 }
                 return true
             }
-            result.ends(.exited(0)).says("left nothing behind")
+            result.ends(.exited(0)).says("has stopped and its files were removed")
             #expect(!FileManager.default.fileExists(atPath: String(setup.dropFirst(4))))
         }
     }
@@ -41,11 +41,11 @@ import Testing
     @Test func `the cluster is healthy, and nothing that runs on its machines reaches this computer`() async throws {
         try await withCluster(["demo", "--stay"]) { terminal in
             try await terminal.type("evenkeel doctor --ssh")
-                .prints("etcd reports 3.6.11: 3 members", "No problems found.")
+                .prints("etcd 3.6.11: 3 members", "No problems found.")
             try await terminal.type("KUBECONFIG=/nonexistent evenkeel lock show").ends(.exited(0))
             try await terminal.type("evenkeel lock show --config evenkeel.yaml").ends(.exited(1))
                 .says("set up for the practice cluster")
-            try await terminal.type("evenkeel init").prints("only reads the config in $EVENKEEL_PRACTICE/evenkeel.yaml")
+            try await terminal.type("evenkeel init").prints("reads only $EVENKEEL_PRACTICE/evenkeel.yaml")
             let file = terminal.scratch.path("written")
             let script = "mkdir -p \(terminal.scratch.folder) && touch \(file) && test ! -w /usr/bin"
             let result = try await terminal.type("evenkeel exec --selector kubernetes.io/hostname=cp-1 -- '\(script)'")
@@ -65,7 +65,7 @@ import Testing
             try await terminal.type(
                 "evenkeel plan maintenance --playbook local.yaml --save plan.json && evenkeel run plan.json"
             )
-            .says("rejects steps that would actually run on this host")
+            .says("does not allow steps that run on this host")
             #expect(!terminal.scratch.has("written"))
         }
     }
@@ -116,7 +116,7 @@ import Testing
             "evenkeel order make up.yaml --reports reports -o up.order && evenkeel order sign up.order --key kim"
         ).ends(.exited(0))
         let deliver = "evenkeel order deliver up.order --reports reports --to orders"
-        try await desk.type("\(deliver) --dry-run").prints("0 of 3 sites are ready")
+        try await desk.type("\(deliver) --dry-run").prints("0 of 3 sites ready")
         #expect(try await poll() == [false, false, false])
         try await desk.type(deliver).prints("stage 1 of 2")
         #expect(try await poll() == [true, false, false])

@@ -59,7 +59,9 @@ extension RunFeatureTests {
                 try await site.run("plan maintenance \(SSHClusterFixture.selection) --save plan.json").prints(
                     "Not checked: the machines"
                 )
-                let run = try await site.run("run plan.json", exits: 4).says("all other nodes are done, but worker-1")
+                let run = try await site.run("run plan.json", exits: 4).says(
+                    "no nodes are left to start, but a problem remains on worker-1"
+                )
                 let beforeCordon = run.errorLines.prefix { !$0.contains("wave 1") }
                 #expect(beforeCordon.contains { $0.hasPrefix("PROBLEM: /boot is full") }, run.transcript)
                 #expect(!run.errors.contains(/worker-[12]: (cordoned|drained)/), run.transcript)

@@ -137,11 +137,11 @@ extension EndToEndTests {
                     (.command(#"test -n "$SSH_CONNECTION" && test "$NODE" = n-1"#), own, nil),
                     (
                         .command("echo no driver; exit 3"), "n-1",
-                        "the command exited with status 3 on n-1: no driver"
+                        "its command exited with status 3 on n-1 (no driver)"
                     ),
                     (.tcp(host: host, port: port), "n-1", nil),
                     (.tcp(host: host, port: 1), "n-1", "127.0.78.1:1 is unreachable from n-1"),
-                    (.command("true"), "n-9", "the cluster has no node n-9 to check from"),
+                    (.command("true"), "n-9", "cannot run the check from n-9, because the cluster has no such node"),
                 ]
                 for (kind, via, obstacle) in cases {
                     let gate = HealthGateSettings(name: "driver", phases: [.nodes], kind: kind, via: via)
@@ -204,7 +204,7 @@ extension EndToEndTests {
                 #expect(page.at("looks.good").doubleOrNaN > 0 && page.at("figures.secondsDown").doubleOrNaN == 0)
                 #expect(page.at("looks.latency.secondsP99").doubleOrNaN > 0)
                 try await site.run("report --state-dir state --last 1h")
-                    .prints("still down when last seen: shop/cart\n", "shop/cart  closed     0")
+                    .prints("still down at the last observation: shop/cart\n", "shop/cart  closed     0")
             }
         }
     }

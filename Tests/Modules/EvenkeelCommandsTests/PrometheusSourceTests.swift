@@ -57,7 +57,7 @@ extension EndToEndTests {
                 web.answer(#"{"status":"error","errorType":"bad_data","error":"parse error"}"#)
                 await Self.expect("parse error", asking: Self.probe(web.url))
                 web.answer("<html>")
-                await Self.expect("the response is not Prometheus JSON", asking: Self.probe(web.url))
+                await Self.expect("did not return a Prometheus API response", asking: Self.probe(web.url))
             }
             let unreachable = Self.probe("http://127.0.0.1:1")
             await Self.expect("refused the connection", asking: unreachable)

@@ -57,11 +57,11 @@ struct RepeatedOptionTests {
     }
 
     @Test(arguments: [
-        ("plan maintenance -l a=b --selector c=d", "--selector is given 2 times"),
-        ("status --state-dir a --state-dir=b", "--state-dir is given 2 times"),
-        ("--context a doctor --context b", "--context is given 2 times"),
-        ("history -o json -o text", "--output is given 2 times"),
-        ("--log-file a --log-file b", "--log-file is given 2 times"),
+        ("plan maintenance -l a=b --selector c=d", "--selector was specified 2 times"),
+        ("status --state-dir a --state-dir=b", "--state-dir was specified 2 times"),
+        ("--context a doctor --context b", "--context was specified 2 times"),
+        ("history -o json -o text", "--output was specified 2 times"),
+        ("--log-file a --log-file b", "--log-file was specified 2 times"),
         ("run p --input A=1 --input B=1 --input A=2", "--input sets A more than once"),
         ("history note x --excluded --no-excluded", "--excluded and --no-excluded cannot be used together"),
     ])
@@ -78,7 +78,7 @@ struct RepeatedOptionTests {
                 "plan maintenance --snapshot shop.json --max-out 1 --max-out 3 --save p.json",
                 exits: 64
             )
-            .complains("--max-out is given 2 times")
+            .complains("--max-out was specified 2 times")
             #expect(!scratch.has("p.json"))
         }
     }

@@ -37,7 +37,7 @@ extension EndToEndTests {
                 )
                 try await journal.record(.resumed, run: "r-1", at: begun)
                 try await scratch.run("report --state-dir . \(option) \(name)", exits: 64)
-                    .complains("\(option) \(name): no such ", known)
+                    .complains("\(option) \(name) matches no recorded ", known)
                 try await scratch.run("report --state-dir . \(option) \(known)")
             }
         }

@@ -13,7 +13,7 @@ extension EndToEndTests {
                 try await site.run("logs worker-2 -f").prints("| no mirror", "FAILED")
                 try await site.run("skip worker-2").prints("without worker-2, which stays cordoned")
                 try await site.run("status", exits: 4).prints("worker-2 was skipped").omits("FAILED")
-                try await site.run("resume", exits: 6).says("worker-2 was skipped, and stays cordoned")
+                try await site.run("resume", exits: 6).says("worker-2 was skipped and stays cordoned")
                     .prints("finished: 3 of 4 nodes done")
                 #expect(await site.cordoned() == ["worker-2"])
             }
@@ -50,7 +50,7 @@ extension EndToEndTests {
                     guard !cues.isEmpty else { return try gate.open() }
                     kill(pid_t(try #require(try await site.status().at("process").integer)), SIGINT)
                 }
-                first.says("pausing sooner: each node stops")
+                first.says("pausing after the current step on each node")
                 #expect(cues.isEmpty && site.maintainedNodes.count == 1)
                 try await site.finish()
             }

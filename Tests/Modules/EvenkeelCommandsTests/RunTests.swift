@@ -60,7 +60,7 @@ extension EndToEndTests {
                     )
                     return plan.output.split(whereSeparator: \.isWhitespace).joined(separator: " ")
                 }
-                let defaults = "for the longest node maintenance"
+                let defaults = "and the longest node maintenance about"
                 for clue in [defaults, "earlier runs on 4 nodes"] {
                     let text = try await reckoning()
                     #expect(text.contains(defaults) && text.contains(clue), "\(text)")
@@ -70,14 +70,14 @@ extension EndToEndTests {
                 }
                 let carry =
                     #""$0" history export --state-dir \#(SSHClusterFixture.record) | "$0" history import - --state-dir here"#
-                #expect(try await site.shell(carry).output.hasPrefix("here now has, without duplicates: 2 runs, "))
+                #expect(try await site.shell(carry).output.hasPrefix("import complete; here now contains 2 runs, "))
                 let measured = try await reckoning()
                 try site.scratch.remove("state")
                 for text in [measured, try await reckoning("--state-dir here")] {
                     #expect(!text.contains(defaults) && text.contains("measured on 8 nodes in earlier runs"), "\(text)")
                 }
                 try await site.run("plan maintenance --playbook count.yaml --state-dir misspelt")
-                    .says("ignores earlier runs: no runs are recorded in misspelt/")
+                    .says("ignores earlier runs, because they cannot be read: no runs are recorded in misspelt/")
             }
         }
 
@@ -95,7 +95,7 @@ extension EndToEndTests {
                 let folders = try site.scratch.names(in: "state/evenkeel")
                 #expect(folders.count == 2 && folders.allSatisfy { $0.hasPrefix("practice") }, "\(folders)")
                 try await site.run("run plan.json --state-dir \(SSHClusterFixture.record)", exits: 1)
-                    .says("contains another cluster's runs")
+                    .says("contains runs from another cluster")
             }
         }
 
@@ -114,7 +114,7 @@ extension EndToEndTests {
                     return result.complains("worker-")
                 }
                 try await refusal(with: "known_hosts", as: "")
-                    .says("unknown host key", "SHA256:", "verify it", "known_hosts")
+                    .says("unknown host key", "SHA256:", "verify the fingerprint", "known_hosts")
                 try await refusal(with: "client_key", as: site.scratch.text("stranger_key"))
                     .says("login refused", "authorized_keys")
                 try await refusal(with: "client_key", as: nil).says("client_key", "cannot read the private key")
@@ -130,10 +130,11 @@ extension EndToEndTests {
             }
         }
 
-        /// Expects that the run halts with one line that names the step, the cordoned node and the resume command.
+        /// Expects that the run halts with one line that names the step, the cordoned node and the next command.
         private func expectHalt(_ site: SSHClusterFixture, because reason: String) async throws {
             let result = try await site.run("run plan.json --quiet", exits: 4)
-            result.complains("worker-", "step \u{201C}count\u{201D}", reason, "evenkeel resume")
+            result.complains("worker-", "step \u{201C}count\u{201D}", reason, "evenkeel abort", "evenkeel status")
+            try await site.run("status", exits: 4).prints("evenkeel resume")
             let cordoned = await site.cordoned()
             #expect(!cordoned.isEmpty && site.maintainedNodes.isEmpty)
             for node in cordoned { result.says(node) }
@@ -171,7 +172,7 @@ extension EndToEndTests {
         @Test func `evenkeel maintain maintains each node once per window, unless it is paused`() async throws {
             try await SSHClusterFixture.with { site in
                 try site.configure("maintenance: [{playbook: count.yaml, selector: role!=bystander, windows: []}]")
-                try await site.run("maintain --once", exits: 64).says("specify a window")
+                try await site.run("maintain --once", exits: 64).says("has no window; specify one")
                 try site.scratch.replace("[]", with: #"["daily 00:00-24:00"], paused: true"#, in: "evenkeel.yaml")
                 try await site.run("maintain --once")
                 #expect(site.maintainedNodes.isEmpty)

@@ -77,7 +77,7 @@ struct SSHAccessResolverTests {
     }
 
     @Test(arguments: [
-        ("hunter2\n", 0o644, "other users can read the password (mode 644)"),
+        ("hunter2\n", 0o644, "contains the password, but other users can access it (mode 644)"),
         ("\nhunter2\n", 0o600, "is empty: put the password on that line"),
     ])
     func `a file that others may read, or an empty one, is refused without showing it`(
@@ -141,7 +141,7 @@ struct SSHAccessResolverTests {
             }
             let host = try host("", home: scratch.folder)
             for _ in 0..<3 { #expect(try await loader.credentials(host, identity: scratch.path("key")).count == 1) }
-            #expect(asked == ["passphrase of \(scratch.path("key"))"])
+            #expect(asked == ["passphrase for \(scratch.path("key"))"])
         }
     }
 }

@@ -49,7 +49,7 @@ extension UnattendedTests {
                 try await site.orderMaintenance()
                 for (count, serial) in [(1, 2), (2, 4)] {
                     try await site.order("\(serial).order", "--action pause --serial \(serial)")
-                    try await site.stopAtNextNode(by: "\(serial).order").says("order \(serial) stops the run")
+                    try await site.stopAtNextNode(by: "\(serial).order").says("order \(serial) is stopping the run")
                     for _ in 1...2 { try await site.pollOnce() }
                     #expect(site.maintainedNodes.count == count)
                     try await site.overview().prints("customer-a needs attention: run-")
@@ -59,8 +59,8 @@ extension UnattendedTests {
                 _ = try await site.stopAtNextNode(by: "revoke.order")
                 try await site.pollOnce()
                 #expect(site.maintainedNodes.count == 3)
-                try await site.overview().prints("its standing order 1 was revoked by order 3").omits(
-                    "is maintained under"
+                try await site.overview().prints("standing order 1 was revoked by order 3").omits(
+                    "is in effect"
                 )
             }
         }
@@ -82,7 +82,7 @@ extension UnattendedTests {
                 try await site.pollOnce()
                 try site.scratch.move("old.order", to: "orders/old.order")
                 try await site.pollOnce()
-                try await site.overview().prints("it is maintained under standing order 3").omits("revoked by")
+                try await site.overview().prints("standing order 3 is in effect").omits("revoked by")
             }
         }
 
@@ -91,7 +91,7 @@ extension UnattendedTests {
                 try await site.plan()
                 try await site.order("orders/1.order")
                 try await site.order("orders/2.order", "--action abort")
-                try await site.pollOnce().says("order 1 stopped this order before it started")
+                try await site.pollOnce().says("it was canceled by order 1 before it could start")
                 #expect(site.maintainedNodes.isEmpty)
             }
         }
@@ -107,8 +107,8 @@ extension UnattendedTests {
                 try await site.run("order show orders/1.order").prints("valid until 2099-01-02T00:00:00")
                 try await site.finish(SSHClusterFixture.pollOnce)
                 try await site.overview().prints(
-                    "under standing order 1 until 2099-01-02",
-                    "count: last window: done",
+                    "standing order 1 is in effect until 2099-01-02",
+                    "scheduled maintenance count (last result: done",
                     "good"
                 )
 
@@ -119,7 +119,7 @@ extension UnattendedTests {
                 try site.scratch.remove("serviced", "state/maintenance/record.json")
                 try await site.pollOnce()
                 #expect(site.maintainedNodes.isEmpty)
-                try await site.overview().prints("its standing order 1 expired at 1970")
+                try await site.overview().prints("standing order 1 expired at 1970")
             }
         }
 
@@ -130,7 +130,10 @@ extension UnattendedTests {
                 try site.configure("hooks: [{on: [heartbeat], command: 'cat >>beats'}]")
                 try await site.orderMaintenance("selector: pool=none")
                 try await site.pollOnce()
-                try await site.overview().prints("needs attention: count: last window: failed", "no nodes are matched")
+                try await site.overview().prints(
+                    "needs attention: scheduled maintenance count (last result: failed",
+                    "no nodes match"
+                )
                 #expect(try site.scratch.text("beats").contains("evenkeel agent is running"))
 
                 try site.scratch.remove("kubeconfig")
@@ -149,14 +152,22 @@ extension UnattendedTests {
                 let names = try AnonymizedNameMap(text: site.scratch.text("state/agent/names-2.tsv"))
                 let alias = try #require(names?.alias(of: "bystander"))
                 try site.writeEntry("selector: role!=\(alias)")
-                try await site.run(make, exits: 1).says("\(alias), a name from an anonymized snapshot")
+                try await site.run(make, exits: 1).says(
+                    "contains `\(alias)`, a placeholder from an anonymized snapshot"
+                )
                 try site.scratch.write("damaged", to: "\(SSHClusterFixture.reports)/00000002-snapshot.json.gz")
-                try await site.run(make).complains("selector not checked", "00000002-snapshot.json.gz")
+                try await site.run(make).complains(
+                    "the node selector was not checked, because the site's snapshot could not be read",
+                    "00000002-snapshot.json.gz"
+                )
                 // Without the snapshot, the sender cannot detect the alias. The agent rejects the order instead.
                 try site.scratch.remove("\(SSHClusterFixture.reports)/00000002-snapshot.json.gz")
                 try await site.order("orders/2.order", "patches.yaml --action maintain")
                 try site.configure(SSHClusterFixture.alwaysOpenWindow)
-                try await site.pollOnce().says("refused", "\(alias), a name from an anonymized snapshot")
+                try await site.pollOnce().says(
+                    "refused",
+                    "contains `\(alias)`, a placeholder from an anonymized snapshot"
+                )
                 #expect(site.maintainedNodes.isEmpty)
 
                 try site.writeEntry("inputs: {SERVICE: x}")
@@ -169,7 +180,7 @@ extension UnattendedTests {
                 try await site.run(make, exits: 1).says("orders.uploadFolders")
                 try site.scratch.replace("orders: {", with: "orders: {uploadFolders: [/srv], ", in: "evenkeel.yaml")
                 try await site.pollOnce()
-                try await site.run(make).says("the site must already have /srv/x.deb")
+                try await site.run(make).says("make sure that /srv/x.deb exists at the site")
                 try site.writeEntry("selector: gpu=p100")
                 #expect(try await site.run(make).errors == "")
             }
@@ -184,7 +195,7 @@ extension UnattendedTests {
                 try await site.order("orders/1.order", "--action check", signers: ["mallory"])
                 for _ in 1...3 { try await site.pollOnce() }
                 #expect(try site.reportFiles == ["00000001.json", "00000002.json", "00000003.json"])
-                try await site.overview().prints("1.order: it has 0 of 2 required signatures")
+                try await site.overview().prints("1.order: the order has too few valid signatures (0 of 2 required)")
             }
         }
 

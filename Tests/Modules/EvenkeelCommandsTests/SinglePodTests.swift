@@ -31,7 +31,7 @@ extension RunFeatureTests {
                 if !pulls { try site.configure("policy: {pullImages: false}") }
                 let result = try await site.run("run plan.json")
                 #expect(Set(site.scratch.lines("pulled")) == (pulls ? ["registry.example.com/solo:1.4.2"] : []))
-                if pulls { result.says("pre-pulled the image of shop/solo in") }
+                if pulls { result.says("pre-pulled the image for shop/solo in") }
             }
         }
 
@@ -62,7 +62,7 @@ extension RunFeatureTests {
             try await SSHClusterFixture.with(cluster: SSHClusterFixture.cluster().adding(objects)) { site in
                 try await site.run("plan maintenance \(SSHClusterFixture.selection) --save plan.json")
                     .prints("[impossible-budget]", "add --start-first")
-                try await site.run("run plan.json", exits: 6).says("finished, but skipped some nodes")
+                try await site.run("run plan.json", exits: 6).says("finished with some nodes left out")
                 try await site.run("status --wait", exits: 6)
                 try await site.run("status")
             }

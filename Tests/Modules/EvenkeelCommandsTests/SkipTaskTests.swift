@@ -14,9 +14,11 @@ extension RunFeatureTests {
         @Test func `a halted run resumes without a step that always fails`() async throws {
             try await SSHClusterFixture.with { site in
                 try await plan(site, runningFirst: "echo tried >> tries; echo no chart; false")
-                try await site.run("run plan.json", exits: nil).says("first run `evenkeel skip network")
+                try await site.run("run plan.json", exits: nil).says(
+                    "To continue without the failed step, run `evenkeel skip network"
+                )
                 try await site.run("status", exits: nil).prints("network needs attention").prints("| no chart")
-                try await site.run("skip network").prints("continues the run without \u{201C}network\u{201D}")
+                try await site.run("skip network").prints("to continue without \u{201C}network\u{201D}")
                 try await site.run("resume", exits: 6).prints("skipped: network")
                 #expect(site.scratch.lines("tries") == ["tried"])
                 await site.expectDoneOnce()

@@ -47,7 +47,7 @@ struct SnapshotCommandTests {
                 + #""spec":{"nodeName":"gone"}}"#
             try scratch.write(pod, to: "pod.json")
             try await scratch.run("snapshot --snapshot shop.json --snapshot pod.json -o small.gz")
-                .says("note: pod shop/lost: node gone is not in")
+                .says("note: pod shop/lost is on node gone, which is not in")
         }
     }
 

@@ -22,7 +22,7 @@ struct StagedOrderTests {
     private func send(_ action: String, to site: SSHClusterFixture) async throws {
         try await site.order("all.order", "--action \(action)", for: "--reports reports")
         try await site.run("order deliver all.order --reports reports --to out", exits: action == "pause" ? 1 : 0)
-            .prints("written for customer-a")
+            .prints("delivered to customer-a")
         try await site.pollOnce().omits("refused")
         try await site.run("order deliver all.order --reports reports --to out").prints("confirmed by customer-a")
     }
@@ -73,7 +73,9 @@ struct StagedOrderTests {
             try await site.run(deliverUndo)
             try await site.pollOnce()
             try await send("check", to: site)
-            try await site.run(deliverUndo, exits: 1).prints("does not apply to any unfinished run").omits("confirmed")
+            try await site.run(deliverUndo, exits: 1).prints("has no unfinished run that it applies to").omits(
+                "confirmed"
+            )
         }
     }
 
@@ -125,11 +127,11 @@ struct StagedOrderTests {
             try await site.run(Self.deliver)
             try await site.order("stop.order", "up.order --action pause", signers: ["kim", "mallory"])
             try await site.run(deliverStop, exits: 1).prints(
-                "would refuse the order: the order has only 1 of 2 required signatures"
+                "would reject the order: the order has only 1 of 2 required signatures"
             )
             try await site.pollOnce()
             try site.scratch.remove("out")
-            try await site.run(Self.deliver, exits: 1).prints("an order paused it")
+            try await site.run(Self.deliver, exits: 1).prints("the `pause` order is still in effect")
             try await site.run("order sign stop.order --key lee")
             try await site.run(deliverStop, exits: 1)
             try await site.pollOnce()
@@ -145,7 +147,10 @@ struct StagedOrderTests {
             let deliverStop = "order deliver stop.order --reports reports --to out"
             try await site.run(deliverStop, exits: 1)
             try await site.pollOnce()
-            try await site.run(deliverStop, exits: 1).prints("confirmed by customer-a", "customer-b needs attention")
+            try await site.run(deliverStop, exits: 1).prints(
+                "confirmed by customer-a",
+                "customer-b will not receive this stop order"
+            )
         }
     }
 
@@ -156,7 +161,7 @@ struct StagedOrderTests {
             try await site.pollOnce()
             try await site.overview().prints("not signed by the desk")
             try await site.run("\(Self.deliver) --state-dir other", exits: 1).says(
-                "does not contain this order's desk key"
+                "this order was created with a signing key that is not in"
             )
             try await site.pollOnce()
             #expect(site.maintainedNodes.isEmpty)
@@ -171,7 +176,7 @@ struct StagedOrderTests {
             try site.configure(#"windows: ["daily \#(time(in: -180))-\#(time(in: 2)) UTC"]"#)
             try await site.run(Self.deliver)
             try await site.pollOnce()
-            try await site.run(Self.deliver).prints("it is waiting for the next window")
+            try await site.run(Self.deliver).prints("ready to start in the next maintenance window")
             #expect(site.maintainedNodes.isEmpty && !site.scratch.has("state/journal.sqlite"))
         }
     }
@@ -188,7 +193,7 @@ struct StagedOrderTests {
             ).1
             try await site.order("old.order", "--action check", for: "--cluster-id \(identity) --serial 1")
             try await site.run("order deliver old.order --reports reports --to out", exits: 1).says(
-                "clone, customer-a share"
+                "(clone, customer-a) share"
             )
             try await site.order("new.order", "--action check")
             try await site.run("order deliver new.order --reports reports --to out")
@@ -201,7 +206,7 @@ struct StagedOrderTests {
             try await site.run("order show up.order").prints("stage 1: customer-a", SSHClusterFixture.countingScript)
             try await site.run("\(Self.deliver) --dry-run")
             try await site.pollOnce()
-            try await site.run("\(Self.deliver) --dry-run").prints("1 of 1 sites are ready")
+            try await site.run("\(Self.deliver) --dry-run").prints("1 of 1 sites ready")
             try await send("check", to: site)
 
             await site.cordon("worker-2")
@@ -241,7 +246,7 @@ struct StagedOrderTests {
         try await withOrder(script: "exit 1") { site in
             try await site.run(Self.deliver)
             try await send("pause", to: site)
-            try await site.run(Self.deliver, exits: 1).prints("an order paused it")
+            try await site.run(Self.deliver, exits: 1).prints("the `pause` order is still in effect")
             #expect(await site.cordoned().isEmpty)
             try await send("resume", to: site)
             try await site.run(Self.deliver)
@@ -254,10 +259,10 @@ struct StagedOrderTests {
         try await withOrder { site in
             try await site.run(Self.deliver)
             try site.scratch.replace("site: customer-a", with: "site: customer-b", in: "evenkeel.yaml")
-            try await site.pollOnce().says("not for customer-b")
+            try await site.pollOnce().says("not to customer-b")
             try site.scratch.replace("site: customer-b", with: "site: customer-a", in: "evenkeel.yaml")
             try site.scratch.remove("state")
-            try await site.pollOnce().says("predates this agent")
+            try await site.pollOnce().says("was issued before this", "agent first started")
             try await site.run("order sign up.order --key mallory")
             try await site.run(Self.deliver, exits: 1)
             try await site.pollOnce()
@@ -268,9 +273,10 @@ struct StagedOrderTests {
     @Test func `the files of the playbook travel in a bundle, and a wrong order is refused at the desk`() async throws {
         try await withOrder { site in
             let mistakes = [
-                ("customer-a", "customer-b", "did you mean customer-a"), ("[customer-a]", "[]", "has no stages"),
+                ("customer-a", "customer-b", "did you mean customer-a"),
+                ("[customer-a]", "[]", "the list of stages is empty"),
                 ("[customer-a]", "[customer-a, customer-a]", "listed twice"),
-                ("count.yaml", "kubeadm-upgrade", "add `to`"),
+                ("count.yaml", "kubeadm-upgrade", "set `to: VERSION`"),
                 ("[customer-a]", "[customer-a, b]\nwaive: [bare-pod]", "set waivers per site"),
                 ("stages", "deskKey: false\nstages", "deskKey"),
                 ("stages", "inputs: {NONE: a}\nstages", "NONE"), (Self.wanted, "", "is empty"),
@@ -294,7 +300,7 @@ struct StagedOrderTests {
         try await SSHClusterFixture.takingOrders { site in
             try site.configure("objectives: [{workload: shop/*, availability: 99%}]")
             try await site.pollOnce()
-            try await site.overview().prints("needs attention: its objectives are not being measured")
+            try await site.overview().prints("needs attention: SLOs are not being measured")
             var starts = 0
             let agent = try await site.scratch.tool.run(["agent", "--state-dir", "state"], with: .interrupt) { line in
                 guard line.contains("watching 3 workloads") else { return false }

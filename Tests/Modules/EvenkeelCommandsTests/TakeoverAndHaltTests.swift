@@ -17,7 +17,7 @@ extension EndToEndTests {
                 try await site.run("resume --state-dir a", exits: 1).says("was taken over by ops@")
                 try await site.finish("resume --state-dir b")
                 try await site.finish("run plan.json --state-dir a")
-                    .says("was taken over by another machine and ended there")
+                    .says("was taken over by another host and ended there")
                 // The first machine now has the complete history, and can start new runs.
                 #expect(try await site.status("--state-dir a").at("state") == "finished")
                 try await site.plan()
@@ -31,7 +31,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.planned(isBystanderCordoned: true) { site in
                 // Limit files to 300 blocks of 512 bytes, so that the journal fills up during the run.
                 try await site.tool.shell(#"ulimit -f 300; exec "$0" run plan.json --quiet"#).ends(.exited(4))
-                    .complains("halted safely: the state directory's disk is full")
+                    .complains("halted safely: the disk that holds the state directory is full")
                 try await site.finish()
             }
         }
@@ -49,7 +49,7 @@ extension EndToEndTests {
                     .says("approved", "touch \(site.scratch.path("yes-please"))")
                 #expect(await site.cordoned().isEmpty)
                 try site.scratch.write("", to: "yes-please")
-                try await site.finish().says("could not notify a hook of finished")
+                try await site.finish().says("could not send the `finished` event to a hook")
                 let hookOutput = try site.scratch.text("told")
                 for event in ["started", "halted", "waveStarted", "nodeFinished", "finished"] {
                     #expect(hookOutput.contains("\"event\" : \"\(event)\""), "\(event): \(hookOutput)")

@@ -53,9 +53,11 @@ extension EndToEndTests {
                 try await site.run("resume")
                 try await endTrial(site)
                 try await site.run("status", exits: nil).prints("emulates v1.35", "run --rollback")
-                try await site.run("run --rollback").says("all 3 workloads can still create pods")
+                try await site.run("run --rollback").says("pod creation still works (3 workloads checked)")
                 try expectStep("back v1.35.4", site)
-                try await site.run("run --rollback", exits: nil).says("no trial is open")
+                try await site.run("run --rollback", exits: nil).says(
+                    "requires a trial upgrade, but none is in progress"
+                )
             }
         }
 
@@ -97,8 +99,9 @@ extension EndToEndTests {
             async throws
         {
             let refusals = [
-                ("1.37.1", "can only upgrade by one minor version"), ("1.36", "requires a patch version"),
-                ("1.36.2 --selector a=b", "remove --selector"),
+                ("1.37.1", "a trial upgrade must advance exactly one minor version"),
+                ("1.36", "requires a patch version"),
+                ("1.36.2 --selector a=b", "cannot be combined with --selector"),
             ]
             try await withTrial { site in
                 for (arguments, reason) in refusals {
@@ -145,7 +148,7 @@ extension EndToEndTests {
                 _ = try await killAndResume("run plan.json", site)
                 try await endTrial(site)
                 let end = try await killAndResume("run --rollback", site)
-                if end.status == .exited(0) { end.says("can still create pods") }
+                if end.status == .exited(0) { end.says("pod creation still works") }
                 try expectStep("back v1.35.4", site)
                 try await site.run("status", exits: nil).prints("is back on v1.35.4")
             }

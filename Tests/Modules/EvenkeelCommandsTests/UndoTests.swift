@@ -28,7 +28,7 @@ extension EndToEndTests {
         @Test func `by default a failed node is rolled back, and no form of the halt advises a resume`() async throws {
             try await SSHClusterFixture.with { site in
                 try site.configure("hooks: [{on: [halted], command: 'cat >hook.json'}]")
-                let cause = "steps \u{201C}count\u{201D}, \u{201C}test\u{201D} are suspected"
+                let cause = "steps \u{201C}count\u{201D}, \u{201C}test\u{201D}"
                 try await site.fail(undo: #": > "$SERVICED""#).complains(cause, "rolled back and in service").omits(
                     "evenkeel undo"
                 )
@@ -47,17 +47,20 @@ extension EndToEndTests {
                 let command = "undo \(node) --state-dir s"
                 halt.complains(
                     "\u{201C}count\u{201D}",
-                    "suspect",
-                    "other nodes too, starting with a single node",
+                    "likely cause",
                     "`evenkeel \(command)`"
                 )
-                try await site.run("status --state-dir s", exits: 4).prints("suspect", "evenkeel \(command)")
+                try await site.run("status --state-dir s", exits: 4).prints(
+                    "Likely cause",
+                    "the same change to the remaining nodes",
+                    "evenkeel \(command)"
+                )
                 try await site.run("undo \(SSHClusterFixture.bystander) --state-dir s", exits: 1).complains(
                     "cannot undo"
                 )
 
-                try await site.run(command).prints("\(node) is back in service")
-                    .says("uncordoned, with its steps undone", "is still halted", "evenkeel abort --state-dir s")
+                try await site.run(command).prints("\(node) was rolled back")
+                    .says("rolled back and uncordoned", "is still halted", "evenkeel abort --state-dir s")
                 await site.expectMaintained([])
                 let status = try await site.status("--state-dir s")
                 #expect(status.at("state") == "halted" && status.at("stoppedBy") == "failure")
@@ -66,7 +69,7 @@ extension EndToEndTests {
                 #expect(report.at("totals.returned").integer == 0)
 
                 try await site.run("abort --state-dir s")
-                try await site.run(command, exits: 1).complains("requires a halted run")
+                try await site.run(command, exits: 1).complains("works only on a halted run")
             }
         }
 
@@ -81,7 +84,7 @@ extension EndToEndTests {
 
                 try await site.run("exec --node \(node) --state-dir s -- echo alive").prints("alive")
                 try await site.run("undo \(node) --state-dir s").says("rolling back \(node) over SSH first").prints(
-                    "\(node) is back in service"
+                    "\(node) was rolled back and is in service again"
                 )
                 await site.expectMaintained([])
             }
@@ -90,7 +93,9 @@ extension EndToEndTests {
         @Test func `a step without an undo is named, and the node stays as it is`() async throws {
             try await SSHClusterFixture.with { site in
                 let (node, halt) = try await site.halt(undo: nil)
-                halt.complains("cannot undo \(node)", "no undo").omits("evenkeel undo")
+                halt.complains("details: `evenkeel status --state-dir s`").omits("evenkeel undo")
+                try await site.run("status --state-dir s", exits: 4).prints("Cannot roll back \(node)", "no undo")
+                    .omits("evenkeel undo")
                 try await site.run("undo \(node) --state-dir s", exits: 1).complains("\u{201C}count\u{201D}", "no undo")
                 #expect(await site.cordoned() == [node])
                 #expect(try await site.status("--state-dir s").at("sessions").items.count == 1)
@@ -101,7 +106,7 @@ extension EndToEndTests {
             try await SSHClusterFixture.with { site in
                 let (node, _) = try await site.halt(undo: "exit 9")
                 let result = try await site.run("undo \(node) --state-dir s --output json", exits: 4)
-                #expect(try result.says("\(node) is not back in service").json.at("inService") == false)
+                #expect(try result.says("\(node) is still out of service after the undo").json.at("inService") == false)
                 #expect(await site.cordoned() == [node])
             }
         }

@@ -59,7 +59,10 @@ extension RunFeatureTests {
             try await withSite { site in
                 try await site.savePlan(upgrade)
                 try site.scratch.replace(Self.task, with: "another task", in: "plan.json")
-                try await site.run("run plan.json", exits: 1).says("without an etcd snapshot", "SNAPSHOT_DIR=none")
+                try await site.run("run plan.json", exits: 1).says(
+                    "without taking an etcd snapshot",
+                    "SNAPSHOT_DIR=none"
+                )
             }
         }
 

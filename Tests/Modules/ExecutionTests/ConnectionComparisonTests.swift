@@ -54,16 +54,16 @@ struct ConnectionComparisonTests {
 
     private static func expectedText(for fault: Fault) -> String {
         switch fault {
-        case .incoming: "on the probe pod does not respond to"
-        case .packetLoss: "to the probe pod are being lost (connection/loss)"
+        case .incoming: "on the probe pod is unreachable from"
+        case .packetLoss: "to the probe pod are being dropped; the check `connection/loss`"
         case .dns: "the probe pod gets no valid response from DNS server dns"
         case .api: "the probe pod cannot reach the API Service"
         case .nodePort: "port 8000 on n00"
         case .database: "the probe pod cannot reach database:5432"
-        case .sourceNAT: "the probe pod reaches database:5432 with its own source address"
-        case .streams: "kubectl exec and port-forward do not work for its pods (connection/kubelet/stream)"
-        case .kubeconfig: "the machine cannot use the API with /etc/kubernetes/kubelet.conf"
-        case .largePackets: "full-size packets from the probe pod do not reach pod shop/"
+        case .sourceNAT: "traffic from the probe pod to database:5432 is no longer masqueraded to the node's address"
+        case .streams: "kubectl exec and port-forward fail for pods on the node; the check `connection/kubelet/stream`"
+        case .kubeconfig: "the machine cannot access the Kubernetes API using /etc/kubernetes/kubelet.conf"
+        case .largePackets: "MTU-sized packets from the probe pod do not reach pod shop/"
         }
     }
 
@@ -125,7 +125,7 @@ struct ConnectionComparisonTests {
         )
         simulation.outline.timeouts.nodeReady = .seconds(600)
         let reason = try #require(try simulation.runProcess()?.whyHalted)
-        #expect(reason.contains("cannot start a pod, although"), "\(reason)")
+        #expect(reason.contains("a probe pod starts on ") && reason.contains(" but not on this node: "), "\(reason)")
         let end = try #require(Self.stepEnd(on: simulation.outline.waves[0].nodes[0], in: simulation.state))
         #expect(simulation.state.now.since(end) < .seconds(90))
     }
@@ -138,7 +138,7 @@ struct ConnectionComparisonTests {
             fault: { _, _ in nil }
         )
         let reason = try #require(try simulation.runProcess()?.whyHalted)
-        #expect(reason.contains("the connectivity checks on \(second) could not complete"), "\(reason)")
+        #expect(reason.contains("the connectivity checks on \(second) did not complete"), "\(reason)")
         #expect(simulation.state.hosts[second]?.done == [:])
         #expect(!simulation.events.contains { if case .nodeFailed = $0 { true } else { false } })
     }
@@ -158,7 +158,11 @@ struct ConnectionComparisonTests {
         let reasons = try simulation.finish().events.compactMap {
             if case .checkSkipped(_, let reason, _) = $0 { reason.description } else { nil }
         }
-        #expect(reasons.contains("the connection to database:5432 also failed for other nodes"))
+        #expect(
+            reasons.contains(
+                "the connection to database:5432 fails from other nodes as well, so it cannot be used to test this node"
+            )
+        )
     }
 
     @Test func `a destination that ends before the other nodes have tried it fails no node`() throws {
@@ -200,7 +204,7 @@ struct ConnectionComparisonTests {
     ])
     func `a halted run goes on if a waiver names the lost connection`(code: String, finishes: Bool) throws {
         var simulation = simulation { node, world in Self.stepEnd(on: node, in: world).map { _ in .nodePort } }
-        try #require(try simulation.runProcess()?.whyHalted?.contains("(connection/port/8000)") == true)
+        try #require(try simulation.runProcess()?.whyHalted?.contains("`connection/port/8000`") == true)
         simulation.outline.waivers = [try Waiver(text: "machine-check \(code) until 2999-01-01: not needed")]
         #expect((try simulation.runProcess() == .finished) == finishes)
     }

@@ -237,7 +237,6 @@ actor FakeJournal: RunJournal {
         lines.append("event \(event)")
     }
     func recordSamples(_ samples: [RunHealthSample], run: String) {}
-    func runs() -> [RunMetadata] { [] }
     func events(of run: String) -> [TimestampedRunEvent] { recorded }
     func samples(of run: String) -> [RunHealthSample] { [] }
     var events: [RunEvent] { recorded.map(\.event) }

@@ -90,8 +90,14 @@ struct InPlaceRunTests {
 
     @Test(arguments: [
         ("evenkeel-inspected", nil),
-        ("", "cannot tell whether running pods are affected: the machine has no systemd"),
-        ("evenkeel-obstacle\tmount\t\t/etc/a b\nevenkeel-inspected", "a pod mounts /etc/a b"),
+        (
+            "",
+            "Evenkeel could not check whether running pods would survive an in-place update (the check needs systemd, which this machine lacks)"
+        ),
+        (
+            "evenkeel-obstacle\tmount\t\t/etc/a b\nevenkeel-inspected",
+            "updating without a drain would change /etc/a b, which a running pod mounts"
+        ),
         ("evenkeel-obstacle\tpod\tshop/p\t/lib/x\nevenkeel-obstacle\tdependency\tfrr.service\t/lib/y", "frr uses y"),
     ])
     func `the weightiest obstacle is named, and a script that has not looked is one`(output: String, text: String?) {

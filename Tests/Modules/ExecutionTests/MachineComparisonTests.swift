@@ -102,7 +102,10 @@ struct MachineComparisonTests {
         let machines = FakeInspector(losingAnswers: .max)
         let simulation = simulation(machines)
         let reason = try #require(try simulation.runProcess()?.whyHalted)
-        #expect(reason.contains("has lost: mount /data") && reason.hasSuffix("the steps changed: file /etc/fstab"))
+        #expect(
+            reason.contains("the machine lost mount /data during maintenance")
+                && reason.hasSuffix("possibly related changes made by the playbook: file /etc/fstab")
+        )
         #expect(try simulation.runProcess(aborts: true) == .aborted)
         let changed = Set(simulation.state.hosts.filter { !$0.value.done.isEmpty }.keys)
         #expect(

@@ -70,7 +70,7 @@ struct MaintenanceCalendarTests {
         voyage.stepDuration = .seconds(150)
         let begun = try voyage.finish().moments(of: \.isAdmission).map { String("\($0)".prefix(13)) }
         #expect(begun == ["2027-01-16T02", "2027-01-17T03", "2027-01-19T03"])
-        #expect(voyage.holds.contains { $0.hasSuffix("after a freeze: sale") })
+        #expect(voyage.holds.contains { $0.hasSuffix("after a maintenance freeze (sale)") })
     }
 
     /// A person or an agent continues the run shortly before each night opens, shortly before it closes, and after it.
@@ -101,7 +101,9 @@ struct MaintenanceCalendarTests {
     @Test func `a run whose only window has passed halts and says so`() throws {
         var voyage = RunSimulation(seed: 5, workers: 2, apps: 1)
         voyage.outline.windows = try calendar("windows: [2026-09-04 01:00-05:00]")
-        #expect(try voyage.runProcess()?.whyHalted?.contains("no maintenance window opens within two years") == true)
+        #expect(
+            try voyage.runProcess()?.whyHalted?.contains("no maintenance window opens in the next two years") == true
+        )
     }
 
     @Test func `a takeover keeps the freezes of the first computer`() throws {

@@ -40,11 +40,13 @@ struct MaintenanceConditionsTests {
         by: RunStartOrResumeRecord(user: "ops@a", process: 1, release: "1", plan: "", steps: [])
     )
     private let draining: [RunEvent] = [Self.start, .firstWave, .cordoned(node: "a")]
-    private let drained = "drained: all movable pods have left (run-1)"
+    private let drained = "drained: all evictable pods have left (run-1)"
 
     @Test func `each node shows its planned start time, and then its current phase`() {
         var run = RunWithConditions()
-        func turn(_ hour: String) -> [String] { ["planned: starts at about 2027-01-15T\(hour)Z or earlier (run-1)"] }
+        func turn(_ hour: String) -> [String] {
+            ["planned: maintenance is expected to start around 2027-01-15T\(hour)Z (run-1)"]
+        }
         #expect(run.show([Self.start]) == ["a": turn("08:00"), "b": turn("09:00")])
         #expect(run.show([.firstWave]).isEmpty)
         let leaving = ["inMaintenance: the node is being drained (run-1)", "draining: evicting pods (run-1)"]

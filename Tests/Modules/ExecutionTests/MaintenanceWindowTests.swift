@@ -85,7 +85,7 @@ struct MaintenanceWindowTests {
         #expect(openings.map(\.waves) == [[1, 2, 3], [4, 5]])
         #expect(openings.map { schedule.text($0.start) } == ["Sat 2026-12-19 01:00 UTC", "Sat 2026-12-26 01:00 UTC"])
         let long = waves + [(number: 6, time: hour * 5, soak: .zero)]
-        #expect(WaveToWindowAssignment(schedule, waves: long, from: now).firstOversizedWave == 6)
+        #expect(WaveToWindowAssignment(schedule, waves: long, from: now).openings == openings)
     }
 
     // MARK: Runs, which begin on Friday 2027-01-15 at 08:00 UTC

@@ -64,7 +64,7 @@ struct NodeBaselineTests {
             ("allocatable/pods", "110", "100", nil),
             ("allocatable/pods", "110", "70", "allocatable pods (was 110, now 70)"),
             ("allocatable/cpu", "4000", "1000", "allocatable cpu (was 4000, now 1000)"),
-            ("condition/DiskPressure", "False", "True", "the condition DiskPressure=False"),
+            ("condition/DiskPressure", "False", "True", "its healthy status (the node now reports DiskPressure)"),
             ("condition/RebootRequired", "True", "False", nil),
             ("runtime-handler/runsc", "", nil, "runtime-handler runsc"),
             ("address/InternalIP/fd00::5", "", nil, "address InternalIP/fd00::5"),

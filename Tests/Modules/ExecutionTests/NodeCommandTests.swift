@@ -41,7 +41,7 @@ struct NodeCommandTests {
         let simulation = simulation(failing: ["beforeDrain \(nodes[0])"])
         #expect(
             try simulation.runProcess()?.whyHalted
-                == "all other nodes are done, but \(nodes[0]): command beforeDrain failed: exit status 1: no route"
+                == "no nodes are left to start, but a problem remains on \(nodes[0]): command beforeDrain failed: exit status 1: no route"
         )
         #expect(!simulation.events.contains(.cordoned(node: nodes[0])))
         #expect(simulation.state.site.isInService[nodes[0]] == true)
@@ -71,7 +71,12 @@ struct NodeCommandTests {
         try #require(try simulation.fetchJournal())
         simulation.nodeCommands = NodeCommandSettings()
         let reason = try simulation.runProcess(holder: "b", takesOver: true)?.whyHalted
-        #expect(reason?.contains("set `nodeCommands.afterReturn`") == true)
+        #expect(
+            reason?.contains(
+                "`nodeCommands.afterReturn` was removed from the config after the run started; add it back"
+            )
+                == true
+        )
     }
 
     @Test(arguments: [true, false]) func `one command alone is enough`(isBefore: Bool) throws {

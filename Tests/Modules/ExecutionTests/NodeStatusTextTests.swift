@@ -16,8 +16,8 @@ struct NodeStatusTextTests {
 
     @Test func `the next step is shown as possibly started only if the process crashed`() {
         let service: [RunEvent] = [.firstWave, .cordoned(node: "a"), .drained(node: "a"), .patched]
-        let next = "cordoned and drained; step 2 of 2, \u{201C}restart\u{201D} is next"
-        #expect(statusText("a", [["a"]], service) == "\(next), and may have started")
+        let next = "cordoned and drained; step 2 of 2 (\u{201C}restart\u{201D}) is next"
+        #expect(statusText("a", [["a"]], service) == "\(next) and may already have started")
         let stop: [RunEvent] = [.interrupted, .quickStopRequested, .halted(reason: "interrupted")]
         #expect(statusText("a", [["a"]], service + stop) == next)
     }
@@ -34,7 +34,7 @@ struct NodeStatusTextTests {
         let served = ["a", "b"].flatMap { node -> [RunEvent] in
             [.drained(node: node), .verified(node: node), .uncordoned(node: node)]
         }
-        let reason = "wave 2 is done, and the run was set to stop there"
+        let reason = "wave 2 is done; stopping as requested"
         let events = early + served + [.waveFinished(wave: 1), .halted(reason: "\(reason)")]
         let waves = [["a"], ["b"], ["c"], ["d"]]
         #expect(statusText("c", waves, events) == reason)

@@ -136,7 +136,8 @@ struct NonNodeMachineRunTests {
         let (run, machines) = makeSimulation()
         machines.state.withLock { $0.downUntil["etcd-2"] = RunSimulation.start + .seconds(86_400) }
         #expect(
-            try run.runProcess()?.whyHalted == "etcd-1: its next step would be unsafe: etcd is not responding on etcd-2"
+            try run.runProcess()?.whyHalted
+                == "etcd-1: the next playbook step is not safe to run: etcd is not responding on etcd-2"
         )
         #expect(machines.state.withLock { $0.reboots.isEmpty } && !run.events.contains(where: \.isCordon))
         machines.state.withLock { $0.downUntil = [:] }

@@ -69,7 +69,7 @@ struct OwnerHealthRunTests {
         let simulation = makeSimulation(volume)
         let reason =
             value == "503"
-            ? "cannot read the health of Volume of longhorn.io/v1beta2 right now"
+            ? "the health query for Volume of longhorn.io/v1beta2 failed"
             : "shows ROBUSTNESS \u{201C}degraded\u{201D}"
         for _ in 1...2 {
             #expect(try simulation.runProcess()?.whyHalted?.contains(reason) == true)
@@ -87,7 +87,7 @@ struct OwnerHealthRunTests {
     @Test func `no node goes for good while a volume is degraded, even if it was so before the run`() throws {
         var simulation = makeSimulation(ScriptedVolume("degraded"))
         simulation.outline.returnsNodes = false
-        #expect(try simulation.runProcess()?.whyHalted?.contains("also removes its data replicas") == true)
+        #expect(try simulation.runProcess()?.whyHalted?.contains("would lose the data replicas it holds") == true)
         #expect(simulation.events.count(where: \.isCordon) == 0)
     }
 

@@ -138,7 +138,8 @@ struct RunExecutorTests {
         async let conclusion = run.run()
         for await _ in waits { break }
         run.interrupt()
-        let reason = "a is not back in service yet: wait for the next run, or use `evenkeel uncordon a`"
+        let reason =
+            "a is not back in service yet. The next run will complete the return to service automatically; to do it now, start with `evenkeel uncordon a`"
         let end = try await conclusion
         #expect(end == .halted(reason: "\(reason)"))
         #expect(await rig.journal.events.last == .halted(reason: "\(reason)"))

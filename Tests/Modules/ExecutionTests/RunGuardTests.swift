@@ -46,7 +46,7 @@ struct RunGuardTests {
         run.change { $0.faults.earlierScriptEnd = RunSimulation.start + .seconds(86_400) }
         #expect(
             try run.runProcess(aborts: true)?.whyHalted
-                == "etcd-1: its script is still running on the machine (process 7)"
+                == "etcd-1: the step's script is still running on the machine (process 7)"
         )
     }
 

@@ -83,7 +83,10 @@ import Testing
             return try await executor.run()
         }
         var reasons = waits.makeAsyncIterator()
-        #expect(await reasons.next() == "the Lease expired during the pre-step checks; repeating them")
+        #expect(
+            await reasons.next()
+                == "the run's cluster lock expired during the safety checks, so they are being repeated"
+        )
         #expect(await fixture.shell.performed.isEmpty)
         run.cancel()
     }
@@ -112,7 +115,9 @@ import Testing
             try await clock.sleep(until: clock.now + .seconds(86_400))
         }
         let reason = try simulation.runProcess()?.whyHalted
-        #expect(reason?.contains("its next step would be unsafe: etcd did not respond within 3 min") == true)
+        #expect(
+            reason?.contains("the next playbook step is not safe to run: etcd did not respond within 3 min") == true
+        )
         #expect(simulation.state.hosts.values.allSatisfy { $0.done.isEmpty })
     }
 

@@ -34,10 +34,13 @@ struct AddOnTests {
     }
 
     @Test(arguments: [
-        ("cilium/cilium:v1.15.7", "Cilium 1.15.7 supports Kubernetes up to 1.29"),
-        ("cilium/cilium:v1.11.20", "Cilium 1.11.20 is older than 1.12, which supports Kubernetes only up to 1.24"),
-        ("netapp/trident:25.06.1", "Trident 25.6.1 supports Kubernetes up to 1.33"),
-        ("longhornio/longhorn-manager:v1.7.1", "Longhorn 1.7.1 is tested upstream with Kubernetes up to 1.30"),
+        ("cilium/cilium:v1.15.7", "Cilium 1.15.7 supports Kubernetes only up to 1.29"),
+        (
+            "cilium/cilium:v1.11.20",
+            "Cilium 1.11.20 is older than release 1.12, and even that release supports Kubernetes only up to 1.24"
+        ),
+        ("netapp/trident:25.06.1", "Trident 25.6.1 supports Kubernetes only up to 1.33"),
+        ("longhornio/longhorn-manager:v1.7.1", "Longhorn 1.7.1 is tested upstream with Kubernetes only up to 1.30"),
         ("cilium/cilium:v1.19.1", nil), ("hashicorp/consul-k8s-control-plane:1.9.0", nil),
         ("autoscaling/vpa-recommender:1.5.0", nil), ("metallb/controller:v0.14.9", nil),
     ])
@@ -47,9 +50,12 @@ struct AddOnTests {
     }
 
     @Test(arguments: [
-        ("cilium/cilium:v1.99.0", "Cilium 1.99.0: this version of Evenkeel does not know that release"),
+        ("cilium/cilium:v1.99.0", "Cilium 1.99.0: this version of Evenkeel has no compatibility data for that release"),
         ("cilium/cilium:latest", "Cilium: its image tag does not identify a release"),
-        ("kubereboot/kured:1.18.0", "kured 1.18.0: this version of Evenkeel does not know that release"),
+        (
+            "kubereboot/kured:1.18.0",
+            "kured 1.18.0: this version of Evenkeel has no compatibility data for that release"
+        ),
     ])
     func `a release that the table lacks is not checked`(image: String, message: String) {
         #expect(check(image).missedChecks(for: 33).map { "\($0.message)" } == ["could not check the add-on \(message)"])
@@ -58,7 +64,7 @@ struct AddOnTests {
 
     @Test func `a retired add-on is upgraded only as far as it has releases`() {
         let retirement =
-            "ingress-nginx is retired, and its last release supports Kubernetes 1.35: "
+            "ingress-nginx is retired, and even its final release supports Kubernetes only up to 1.35; "
             + "move to another ingress controller"
         #expect(check("ingress-nginx/controller:v1.15.1").tooOld(for: 36).map(\.fix) == [retirement])
         let upgrade = "upgrade ingress-nginx first, to a release that supports the target version"
@@ -76,10 +82,13 @@ struct AddOnTests {
     }
 
     @Test func `the summary lists the recognised add-ons and says that other images were not checked`() {
-        #expect(check("shop/web:1.0").summary == "no add-on was recognized by its image, so none was checked")
+        #expect(
+            check("shop/web:1.0").summary
+                == "no known add-on images were found, so add-on compatibility was not checked"
+        )
         #expect(
             check("metallb/controller:v0.14.9", "cilium/cilium:v1.19.1", "shop/web:1.0").summary
-                == "add-ons recognized by their images: Cilium 1.19.1, MetalLB 0.14.9 (upstream states no limit); "
+                == "add-ons recognized from their images: Cilium 1.19.1, MetalLB 0.14.9 (no documented maximum Kubernetes version); "
                 + "other images were not checked"
         )
     }

@@ -13,10 +13,15 @@ struct AddOnUpgradeTests {
 
     @Test func `an add-on that is due before the first minor says so, with the releases for both sides`() throws {
         let calico = try #require(outdated("calico/node:v3.29.1", through: 33...35).first)
-        #expect(calico.message.hasSuffix("up to 1.32: it is due before 1.33, this plan's first minor version"))
         #expect(
-            calico.fix == "before 1.33, upgrade it to 3.30 or 3.31 (for 1.32 to 1.35); "
-                + "the playbook can do this under `once`, with `when: beforeFirstNode` and `minors: [\"1.33\"]`"
+            calico.message.hasSuffix(
+                "up to 1.32: the add-on must be upgraded before 1.33 (the first Kubernetes minor version in this plan)"
+            )
+        )
+        #expect(
+            calico.fix
+                == "before upgrading to Kubernetes 1.33, upgrade the add-on to release 3.30 or 3.31 (supports Kubernetes 1.32 to 1.35); "
+                + "to automate this, add a step under `once` in the playbook with `when: beforeFirstNode` and `minors: [\"1.33\"]`"
         )
     }
 
@@ -24,7 +29,10 @@ struct AddOnUpgradeTests {
         throws
     {
         let cilium = try #require(outdated("cilium/cilium:v1.18.2", through: 33...35).first)
-        #expect(cilium.message == "Cilium 1.18.2 supports Kubernetes up to 1.33: it is due before 1.34")
+        #expect(
+            cilium.message
+                == "Cilium 1.18.2 supports Kubernetes only up to 1.33: the add-on must be upgraded before 1.34"
+        )
         #expect(cilium.upgrades.map(\.releases) == [["1.19", "1.20"]])
         #expect(outdated("cilium/cilium:v1.19.1", through: 33...35).isEmpty)
     }
@@ -33,7 +41,7 @@ struct AddOnUpgradeTests {
         let cilium = try #require(outdated("cilium/cilium:v1.17.4", through: 33...36).first)
         #expect(cilium.upgrades.map(\.minor) == ["1.33", "1.36"])
         #expect(cilium.upgrades.map(\.releases) == [["1.19"], ["1.20"]])
-        #expect(cilium.fix.contains("1.18 would need another upgrade sooner"))
+        #expect(cilium.fix.contains("; release 1.18 also works, but would need another upgrade sooner"))
         #expect(cilium.fix.hasSuffix("`minors: [\"1.33\", \"1.36\"]`"))
     }
 
@@ -52,7 +60,12 @@ struct AddOnUpgradeTests {
     @Test func `a minor for which the table has no release gets no advice to use a step`() throws {
         let ingress = try #require(outdated("ingress-nginx/controller:v1.15.1", through: 35...36).first)
         #expect(ingress.upgrades.map(\.releases) == [[]])
-        #expect(ingress.fix.hasPrefix("Evenkeel knows of no release for 1.36") && ingress.fix.contains("is retired"))
+        #expect(
+            ingress.fix.hasPrefix(
+                "postpone the upgrade to Kubernetes 1.36 until a compatible release of the add-on is listed"
+            )
+                && ingress.fix.contains("is retired")
+        )
         #expect(!ingress.fix.contains("once"))
     }
 }

@@ -2,7 +2,7 @@ import KubernetesReleases
 import Testing
 
 struct KeptSettingsTests {
-    private static let toPatch = "to kube-apiserver.yaml in the PATCHES directory"
+    private static let toPatch = "to kube-apiserver.yaml in the playbook's PATCHES directory"
     private static let inConfigMap = "in the ConfigMap kubeadm-config"
 
     private static func pod(_ flags: [String] = [], _ fields: String = #""tty": null"#, volume: String = "") -> String {
@@ -105,7 +105,10 @@ struct KeptSettingsTests {
     @Test func `the removal of a key is not certain to be a loss if no kubelet has logged its defaults`() throws {
         let present = #"{"port": 1, "readOnlyPort": 0}"#
         let found = try findings(of: "kubelet", present, defaults: #"{"port": 1}"#, effective: #""not-logged""#)
-        #expect(found.map(\.isCertain) == [false] && found[0].text.contains("did not check"))
+        #expect(
+            found.map(\.isCertain) == [false]
+                && found[0].text.contains("Evenkeel could not tell whether that value is the kubelet's default")
+        )
     }
 
     @Test(arguments: [#"{"present": {"a": 1}}"#, #"{"present": {"a"#])

@@ -9,10 +9,7 @@ struct ReleasePageTests {
     @Test func `the releases page matches the release tables`() throws {
         let page = Project.file("docs/releases.md")
         let text = Self.page(KubernetesBreakingChangeTable.kubernetes.facts, AddOnTable.standard.addOns)
-        if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] != nil {
-            try text.write(to: page, atomically: true, encoding: .utf8)
-        }
-        #expect(try String(contentsOf: page, encoding: .utf8) == text)
+        try GoldenFile.expect(text, isAt: page)
     }
 
     private static func page(_ facts: [KubernetesBreakingChange], _ addOns: [AddOn]) -> String {

@@ -89,7 +89,7 @@ final class APIServerWaitTests: Sendable {
     @Test func `refused connections are tried for an hour, with a line each minute`() async throws {
         let config = try await closed()
         let error = await #expect(throws: ClusterAPIError.self) { try await connect(config) { _ in } }
-        #expect(error?.description.hasPrefix("gave up after 1 h of waiting for the API server; step") == true)
+        #expect(error?.description.hasPrefix("timed out after 1 h of waiting for the API server; step") == true)
         #expect(error?.description.contains("connection refused") == true)
         #expect(waited == 3600 && notes.withLock { $0.count } == 60)
     }

@@ -31,9 +31,11 @@ struct AddressTests {
         ("198.51.100.9:31999", false), ("store.a.example:5000", false), ("store.b.svc:5000", false),
     ])
     func `the host of an image leads to the pods of a Service`(host: String, isInside: Bool) throws {
-        let services = try cluster(client: #""containers":[{"image":"\#(host)/app:1"}]"#).sharedServices
+        let read = try cluster(client: #""containers":[{"image":"\#(host)/app:1"}]"#)
+        let services = read.sharedServices
         #expect(services.registry(ofImage: "\(host)/app:1")?.servers == (isInside ? [Self.server] : nil))
-        #expect(services.used(by: Self.client).count == (isInside ? 1 : 0))
+        let pod = try #require(read.pod(PodID(namespace: "a", name: "client-x")))
+        #expect(services.used(by: pod).count == (isInside ? 1 : 0))
     }
 
     @Test(arguments: [

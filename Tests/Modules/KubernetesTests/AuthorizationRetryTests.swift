@@ -22,7 +22,8 @@ struct AuthorizationRetryTests {
     }
 
     @Test(arguments: [
-        (401, "update the kubeconfig with a new token or client certificate"), (403, "bind a role that allows it"),
+        (401, "update the kubeconfig with a new token or client certificate"),
+        (403, "bind a role that grants this permission"),
     ])
     func `a 401 or 403 that lasts for a minute is final`(code: Int, fix: String) async throws {
         let time = AutoAdvancingClock()
@@ -54,7 +55,7 @@ struct AuthorizationRetryTests {
             let error = try #require(
                 await #expect(throws: ClusterAPIError.self) { try await client.confirmLiveState() }
             )
-            #expect(error.kind == "unreachable" && error.description.contains("the API server may be starting"))
+            #expect(error.kind == "unreachable" && error.description.contains("the API server may still be starting"))
             #expect(!error.description.contains("bind a role") && !error.description.contains("new token"))
         }
     }

@@ -72,15 +72,19 @@ struct BadSnapshotTests {
     }
 
     private static let otherFormats: [(String, String)] = [
-        ("<html>Sign in</html>", "is a web page"), ("PK\u{3}\u{4}", "not a valid zip archive"),
-        ("NAME   STATUS\ncp-1   Ready", "is table output"), ("Name:       cp-1\nRoles:", "kubectl describe"),
-        ("cp-1   Ready", "contains no Kubernetes objects"), (#"{"kind":"Table","rows":[]}"#, "is table output"),
+        ("<html>Sign in</html>", "expected JSON or YAML, found an HTML page"),
+        ("PK\u{3}\u{4}", "truncated or invalid zip archive"),
+        ("NAME   STATUS\ncp-1   Ready", "expected JSON or YAML, found kubectl table output"),
+        ("Name:       cp-1\nRoles:", "kubectl describe"),
+        ("cp-1   Ready", "contains no Kubernetes objects"),
+        (#"{"kind":"Table","rows":[]}"#, "expected JSON or YAML, found kubectl table output"),
         (
             #"{"kind":"Status","message":"nodes is forbidden"}"#,
             "API server error response, not a snapshot: nodes is forbidden"
         ),
         ("kind: Node\nmetadata: [", "unexpected YAML at line 3"), ("kind: a\nkind: b", "duplicate key kind"),
-        (#"{"type":"DELETED","object":\#(node)}"#, "use a list instead"), (node + noPods + "}", "FILE"),
+        (#"{"type":"DELETED","object":\#(node)}"#, "output with DELETED events instead of a list"),
+        (node + noPods + "}", "FILE"),
         (#"{"items":[{"a":1}]}"#, "contains no Kubernetes objects"),
     ]
 

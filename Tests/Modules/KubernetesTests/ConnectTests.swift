@@ -8,7 +8,7 @@ import Testing
 struct ConnectTests {
     @Test func `a refused connection is reported at once, with host and port`() async throws {
         let call = try await StubAPIServer.connect { $0.server = "http://\(try closedPortAddress())" }
-        let line = "connection refused: check the API server's address, and that it is up"
+        let line = "connection refused; check that the API server is up and that its address is correct"
         #expect(call.failure == "unreachable: SERVER: \(line)")
     }
 
@@ -16,13 +16,13 @@ struct ConnectTests {
         let page = StubResponse(headers: [("Content-Type", "text/html")], body: "<html>")
         #expect(
             try await StubAPIServer.connect(["GET /version": [page]]).failure.hasSuffix(
-                "check that it is a Kubernetes API server"
+                "check that this is a Kubernetes API server"
             )
         )
         let bare = try await StubAPIServer.connect(["GET /apis/policy": [.json(#"{"versions":[]}"#)]])
-        #expect(bare.failure.contains("no policy API"))
+        #expect(bare.failure.contains("does not serve the policy API"))
         let closed = try await StubAPIServer.connect(["GET /version": [.badToken]])
-        #expect(closed.failure.contains("401, the kubeconfig's credentials were rejected"))
+        #expect(closed.failure.contains("the kubeconfig's credentials were rejected (401 Unauthorized)"))
     }
 
     @Test func `an invalid or expired certificate or key is reported before anything is sent`() async throws {
@@ -34,11 +34,11 @@ struct ConnectTests {
         }
         let past = AutoAdvancingClock(at: Instant(milliseconds: 0))
         config.certificateAuthority = .init(pem: "nonsense", source: "/etc/ca.crt")
-        #expect(await line(past).hasPrefix("/etc/ca.crt: contains no PEM certificate"))
+        #expect(await line(past).hasPrefix("/etc/ca.crt contains no PEM certificate"))
         config.certificateAuthority = nil
         config.certificate = .init(pem: TestCertificates.expired, source: "/etc/me.crt")
         config.key = .init(pem: "nonsense", source: "/etc/me.key")
-        #expect(await line(past).hasPrefix("/etc/me.key: contains no PEM private key"))
+        #expect(await line(past).hasPrefix("/etc/me.key contains no PEM private key"))
         #expect(await line(AutoAdvancingClock()).hasPrefix("/etc/me.crt: the client certificate expired at "))
     }
 

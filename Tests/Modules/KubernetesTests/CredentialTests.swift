@@ -52,10 +52,10 @@ struct CredentialTests {
     }
 
     @Test(arguments: [
-        ("echo one >&2; echo two >&2; exit 3", "code 3: two:"), ("echo nonsense", "ExecCredential"),
+        ("echo one >&2; echo two >&2; exit 3", "code 3: two;"), ("echo nonsense", "ExecCredential"),
         ("printf '{\"status\":{}}'", "no token"), ("sleep 60", "did not respond within 1 s"),
         (#"printf '{"status":{"clientCertificateData":"x","clientKeyData":"y"}}'"#, "is not valid PEM"),
-        ("echo 'Open https://login.example/ in your browser' >&2; sleep 60", "requires a login: log in first"),
+        ("echo 'Open https://login.example/ in your browser' >&2; sleep 60", "requires a login; log in first"),
         ("echo 'Enter the code ABC at https://microsoft.com/devicelogin' >&2; sleep 60", "requires a login"),
     ])
     func `the error for a plugin that returns no token names the plugin and the cause`(
@@ -79,7 +79,7 @@ struct CredentialTests {
         var plugin = CredentialPlugin.shell("")
         (plugin.command, plugin.installHint) = ("cloud-auth-plugin", hint)
         let call = try await StubAPIServer.connect { $0.plugin = plugin }
-        #expect(call.failure == "refused: config: cloud-auth-plugin is not installed: " + fix)
+        #expect(call.failure == "refused: config: the credential plugin cloud-auth-plugin is not installed; " + fix)
     }
 
     @Test func `a plugin receives the cluster information if it asks for it`() async throws {

@@ -69,7 +69,7 @@ struct DeviceReadingTests {
 
     @Test func `a pod's devices are reported once its claim is known`() throws {
         let tracer = WatchEventMapper(KubernetesObjectCollector())
-        let unknown = DRADeviceInventory(uncounted: [id: "its ResourceClaim a/one was not found"], areKnown: false)
+        let unknown = DRADeviceInventory(uncounted: [id: "ResourceClaim a/one was not found"], areKnown: false)
         #expect(try tracer.receive("Pod", pod).last == .devices(unknown))
         try tracer.receive("DeviceClass", gpu)
         let claimed = DRADeviceInventory(claims: [id: ["gpu": 1]], areKnown: false)

@@ -114,12 +114,12 @@ struct EvictionTests {
     @Test(arguments: [
         (
             "auth-bad-token-401",
-            "401, the kubeconfig's credentials were rejected: update the kubeconfig with a new token or client certificate"
+            "the kubeconfig's credentials were rejected (401 Unauthorized); update the kubeconfig with a new token or client certificate"
         ),
         (
             "auth-forbidden-eviction-403",
             "403, cannot create pods/eviction in namespace a (pods \"web-7cbc98884f-25wtd\" is forbidden: User \"viewer\" "
-                + "cannot create resource \"pods/eviction\" in API group \"\" in the namespace \"shop\"): bind a role that allows it"
+                + "cannot create resource \"pods/eviction\" in API group \"\" in the namespace \"shop\"): bind a role that grants this permission"
         ),
     ])
     func `a 401 or 403 gives a one-line error with the fix`(name: String, line: String) async throws {

@@ -115,7 +115,7 @@ struct KubeconfigTests {
         let call = try await StubAPIServer.connect(["GET /version": [.badToken]]) {
             $0 = try load(Self.config(cluster: "server: '\($0.server)'"))
         }
-        #expect(call.failure.contains("credentials are only sent over TLS"))
+        #expect(call.failure.contains("credentials are not sent over plain HTTP"))
         #expect(call.api.requests.allSatisfy { !$0.headers.contains(name: "Authorization") })
     }
 
@@ -145,13 +145,13 @@ struct KubeconfigTests {
         let config = try Kubeconfig.load(path: paths.joined(separator: ":"))
         #expect(config.server == "https://first" && config.token == "t")
         let error = #expect(throws: KubeconfigError.self) { try Kubeconfig.load(path: paths[0]) }
-        let line = "\(paths[0]): kubeconfig not found: specify one with --kubeconfig or $KUBECONFIG"
+        let line = "kubeconfig \(paths[0]) not found; specify one with --kubeconfig or $KUBECONFIG"
         #expect(error?.description == line)
     }
 
-    private static let choose = "current-context is not set: choose one with --context"
-    private static let compare = "; compare the file with a kubeconfig that kubectl accepts"
-    private static let unsupported = " is not supported: use a client certificate or a token"
+    private static let choose = "current-context is not set; choose a context with --context"
+    private static let compare = "; check that kubectl accepts this file as a kubeconfig"
+    private static let unsupported = " is not supported; use a client certificate or a token"
     private static let invalidConfigs: [(String, String)] = [
         (config().replacing("context: c1", with: "context: ''"), choose + " (available: c1, c2, c3)"),
         ("kind: Config", choose + " (available: none)"), ("just words", "not a kubeconfig" + compare),
@@ -166,15 +166,15 @@ struct KubeconfigTests {
         (config(cluster: "nothing: x"), "server is missing" + compare),
         (
             config(cluster: "server: 'https://h', proxy-url: 'https://me:hidden@p'"),
-            "a proxy-url with https is not supported: use one that begins with http:// or socks5://"
+            "a proxy-url with https is not supported; use a URL that begins with http:// or socks5://"
         ),
         (
             config(cluster: "server: 'https://h', proxy-url: 'socks5://me:hidden@p'"),
-            "SOCKS5 proxy authentication is not supported: use a proxy without authentication, or an http:// proxy"
+            "SOCKS5 proxy authentication is not supported; use a proxy without authentication, or an http:// proxy"
         ),
         (
             config(cluster: "server: 'https://h', certificate-authority: /no/ca"),
-            "cannot read the referenced file /no/ca: check that it exists and is readable"
+            "cannot read the referenced file /no/ca; check that it exists and is readable"
         ),
     ]
 

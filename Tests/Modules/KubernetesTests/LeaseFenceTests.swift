@@ -84,7 +84,7 @@ struct LeaseFenceTests {
                 #expect(
                     error
                         == .refused(
-                            "the cluster was taken over by run-2, so this run stopped immediately and made no further changes"
+                            "the cluster lock was taken over by run-2, so this run stopped immediately and made no further changes"
                         )
                 )
             }

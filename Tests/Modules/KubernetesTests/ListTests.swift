@@ -32,7 +32,7 @@ struct ListTests {
         #expect(try once.value.pods.map(\.id.name) == ["new"])
         #expect(once.api.requests(Self.pods).map(\.query) == ["limit=500", "limit=500&continue=t", "limit=500"])
         let always = try await read(pods: expired)
-        #expect(always.failure.contains("the list of pods expired"))
+        #expect(always.failure.contains("could not list all pods because the pagination (continue) token expired"))
         #expect(always.api.requests(Self.pods).count == 3)
     }
 

@@ -102,7 +102,11 @@ struct LoadBalancerMembershipTests {
         _ = try await commands([nil]) { client in
             let cluster = try await client.snapshot()
             #expect(cluster.sharedServices.hasLoadBalancer)
-            #expect(cluster.notes.contains { "\($0.message)".contains("no load balancer server matches any node") })
+            #expect(
+                cluster.notes.contains {
+                    "\($0.message)".contains("no node matches a server name in the load balancer")
+                }
+            )
         }
     }
 }

@@ -109,7 +109,7 @@ struct ProbePodTests {
     }
 
     @Test(arguments: [
-        (403, #"pods is forbidden: User "e" cannot create resource "pods""#, "no permission to create the probe pod"),
+        (403, #"pods is forbidden: User "e" cannot create resource "pods""#, "Evenkeel is not allowed to create it"),
         (403, "exceeded quota: none", "exceeded quota"), (400, "admission webhook denied the request", "denied"),
         (500, "failed calling webhook", "failed calling webhook"),
     ])
@@ -130,11 +130,11 @@ struct ProbePodTests {
         (#""phase":"Failed","reason":"OutOfpods","message":"full""#, .removed(reason: "OutOfpods: full")),
         (
             waiting("ContainerCreating"),
-            .waiting(reason: "the probe pod has no network: check the CNI plugin and the container runtime")
+            .waiting(reason: "the probe pod has no network; check the CNI plugin and the container runtime")
         ),
         (
             #""phase":"Pending""#,
-            .waiting(reason: "the kubelet has not picked up the probe pod: check the kubelet and the container runtime")
+            .waiting(reason: "the kubelet has not picked up the probe pod; check the kubelet and the container runtime")
         ),
     ])
     func `the probe pod's status shows whether the node can start pods`(status: String, expected: ProbePodStatus) throws

@@ -24,7 +24,7 @@ struct SnapshotCompletenessTests {
         let cluster = try Self.read(name)
         let unready = cluster.nodes.count { !$0.ready } + cluster.pods.count { $0.node != nil && !$0.ready }
         #expect(unready == 0)
-        #expect(cluster.notes.contains { "\($0)".contains("does not say whether") }, "\(cluster.notes)")
+        #expect(cluster.notes.contains { "\($0)".contains("the snapshot has no Ready status for") }, "\(cluster.notes)")
     }
 
     @Test(arguments: [

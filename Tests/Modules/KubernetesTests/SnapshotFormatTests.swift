@@ -140,7 +140,7 @@ struct SnapshotFormatTests {
         let bytes = Self.tar([("a.json", Array(repeating: 32, count: 2000))])
         let (gzip, zip) = (try Gzip.compress(bytes), try ZipArchiveBuilder.zip([("a.json", bytes)]))
         for cut in [bytes.dropLast(2500), gzip.dropLast(9), zip.dropLast(1)] {
-            #expect(try folder.errorMessage(of: cut).contains("is truncated"))
+            #expect(try folder.errorMessage(of: cut).contains("truncated or invalid"))
         }
     }
 }

@@ -117,7 +117,12 @@ struct StartFirstMoveTests {
         let hooked = try await complete(["GET \(Self.pod)": Self.oldPod(Self.detached, container: hook)])
         #expect(try hooked.value == nil)
         let isolated = try await complete([Self.policies: [.json(#"{"items":[{}]}"#)]])
-        #expect(try isolated.value == .stoppedInService(reason: "its namespace has a NetworkPolicy"))
+        #expect(
+            try isolated.value
+                == .stoppedInService(
+                    reason: "that could change which of the namespace's NetworkPolicies apply to the pod"
+                )
+        )
         let refused = try await complete([Self.policies: [Self.forbidden]])
         #expect(try refused.value != nil)
         for call in [hooked, isolated, refused] { #expect(writes(call).map(\.key) == [Self.delete]) }

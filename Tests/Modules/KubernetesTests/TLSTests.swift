@@ -43,7 +43,7 @@ struct TLSTests {
     }
 
     @Test func `a certificate for another name is rejected, unless tls-server-name has that name`() async throws {
-        let fix = "set server or tls-server-name in the kubeconfig to a name in the certificate"
+        let fix = "in the kubeconfig, set `server` or `tls-server-name` to a name that the certificate lists"
         #expect(
             try await failure(.named) == "refused: SERVER: the server certificate is not valid for 127.0.0.1: \(fix)"
         )
@@ -51,7 +51,7 @@ struct TLSTests {
     }
 
     @Test func `a rejected client certificate and an untrusted server give different errors`() async throws {
-        let reason = "client certificate rejected: renew it, and copy the new kubeconfig"
+        let reason = "the client certificate was rejected; renew it, then copy the new kubeconfig to this host"
         #expect(try await failure(mutualTLS) == "refused: SERVER: \(reason)")
         #expect(
             try await failure(mutualTLS, distrust).hasPrefix("refused: SERVER: the server certificate is not signed by")
@@ -71,7 +71,7 @@ struct TLSTests {
 
     @Test func `a server without TLS gives its own error`() async throws {
         let call = try await StubAPIServer.connect { $0.server = $0.server.replacing("http", with: "https") }
-        #expect(call.failure.contains("not a TLS endpoint"))
+        #expect(call.failure.contains("the server does not speak TLS"))
     }
 
     @Test func `a server that closes the connection during the handshake counts as unreachable`() async throws {

@@ -5,7 +5,8 @@ import Testing
 
 struct TerminatingPodTests {
     private static let causes: [(Int, [String], Bool, String)] = [
-        (-5, [], false, "in its grace period"), (12, ["example.com/hold"], true, "finalizer example.com/hold"),
+        (-5, [], false, "is terminating; its grace period ends at"),
+        (12, ["example.com/hold"], true, "finalizer example.com/hold"),
         (12, [], false, "kubelet is not reporting"), (12, [], true, "12 s past its grace"),
     ]
 

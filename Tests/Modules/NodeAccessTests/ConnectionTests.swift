@@ -116,7 +116,7 @@ import Testing
             #expect(report.outcome == .done && report.attempts == 1 && report.output.hasSuffix("verified\n"))
             #expect(try node.logins == 2)
             let once = try await node.perform(PlaybookStep(name: "s", check: "false", run: cutOnce("b")))
-            #expect(once.failure == "\(Self.lost); the step's check reports that it is not done")
+            #expect(once.failure == "\(Self.lost), and its check found the work incomplete")
             let twice = try await node.perform(PlaybookStep(name: "s", check: "false", run: cutOnce("c"), retries: 1))
             #expect(twice.outcome == .done && twice.attempts == 2)
         }

@@ -78,7 +78,7 @@ struct K0sUpgradeTests {
                 machine.environment.targetVersion = version
                 let result = try await machine.preflight()
                 #expect(result.findings == [] && result.items.map(\.isPresent) == [true, true, true])
-                #expect(try await machine.prepare().notDone == ["bring the files: alreadyDone"])
+                #expect(try await machine.prepare().notDone == ["upload files: alreadyDone"])
             }
             #expect(try await machine.command("cat /data/images/*") == "images v1.35.6+k0s.0\nimages v1.36.2+k0s.1\n")
             #expect(try await machine.perform().failureText?.contains("cannot skip a minor") == true)

@@ -139,7 +139,7 @@ struct KubeadmStepTests {
             }
             try await machine.fail("kubeadm-node")
             let reports = try await machine.perform(["EXTRA": "cri-tools_2_all.deb kubernetes-cni_2_all.deb"])
-            #expect(reports.failedStep == "upgrade the kubelet's settings")
+            #expect(reports.failedStep == "upgrade the kubelet config")
             #expect(try await machine.command("cri-tools; kubernetes-cni") == "cri-tools\nkubernetes-cni\n")
         }
     }

@@ -64,7 +64,7 @@ struct KubeadmUpgradeTests {
             #expect(try await machine.calls() == ["kubeadm pulls v1.36.2 \(socket)"])
 
             try await machine.fail("pull")
-            #expect(try await machine.prepare().failedStep == "bring the images")
+            #expect(try await machine.prepare().failedStep == "stage images")
             try await machine.command("echo mirror/kube-proxy:v1.36.2 >>/var/lib/images")
             #expect(try await machine.prepare().failureText == nil)
         }
@@ -115,7 +115,7 @@ struct KubeadmUpgradeTests {
                 "cd /; mkdir x; touch x/kubeadm_1.36.1-1.1_all.deb; tar -czf ~/bundle.tar.gz -C x ."
             )
             let reports = try await machine.prepare()
-            #expect(reports.last?.name == "bring the bundle")
+            #expect(reports.last?.name == "upload the bundle")
             #expect(reports.last?.failure?.description.hasSuffix("undone") == true)
             #expect(try await machine.command("ls -A /var/lib/evenkeel/bundle").isEmpty)
         }

@@ -43,7 +43,9 @@ struct NodeFileReadingTests {
             }
             node.options.usesSudo = false
             #expect(
-                try await read(node.path("bin")).contains("is not readable by \(NSUserName()), and ssh.become is none")
+                try await read(node.path("bin")).contains(
+                    "is not readable by user \(NSUserName()), and sudo is disabled (ssh.become is `none`)"
+                )
             )
         }
     }

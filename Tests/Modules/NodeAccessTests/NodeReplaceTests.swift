@@ -77,7 +77,7 @@ struct NodeReplaceTests {
             let second = try await machine.perform()
             // The etcd step runs every time on a node that has etcd.
             let again = second.filter { $0.outcome != .alreadyDone }
-            #expect(again.map(\.name) == (role == .worker ? [] : ["etcd counts on this node"]), "\(second.lines)")
+            #expect(again.map(\.name) == (role == .worker ? [] : ["wait for etcd promotion"]), "\(second.lines)")
             #expect(try await machine.calls().isEmpty)
         }
     }
@@ -209,7 +209,7 @@ struct NodeReplaceTests {
                 """
             )
             let reports = try await machine.perform()
-            #expect(reports.last?.name == "etcd counts on this node")
+            #expect(reports.last?.name == "wait for etcd promotion")
             #expect(reports.notDone == [])
             let members = try await machine.command(
                 "\(Self.etcd)\nask cluster/member/list '{}'; kill $(cat /var/lib/etcd-*.id)"

@@ -34,7 +34,7 @@ struct PackageFolderPlaybookTests {
                 #expect(output.contains("non-root users can \(name)"), "\(what): \(output)")
                 let advice = try #require(output.split(separator: "`").dropFirst().first, "\(what): \(output)")
                 try await machine.command(String(advice))
-                #expect(try await machine.prepare().lines == ["send the packages: done"], "\(what)")
+                #expect(try await machine.prepare().lines == ["upload packages: done"], "\(what)")
             }
         }
     }

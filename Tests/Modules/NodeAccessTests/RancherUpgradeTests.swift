@@ -82,7 +82,7 @@ struct RancherUpgradeTests {
                 #expect(result.findings == [] && result.items.allSatisfy(\.isPresent))
                 let files = ["k3s", "k3s-airgap-images-amd64.tar.gz", "sha256sum-amd64.txt"]
                 #expect(result.items.map(\.name).sorted() == files.map { "\(version)/\($0)" })
-                #expect(try await (machine.prepare() + machine.perform()).notDone == ["bring the files: alreadyDone"])
+                #expect(try await (machine.prepare() + machine.perform()).notDone == ["upload files: alreadyDone"])
                 let calls = [
                     "ctr images \(version) amd64",
                     "chcon --reference /usr/local/bin/k3s /usr/local/bin/.k3s-new/bin/k3s",
@@ -136,7 +136,7 @@ struct RancherUpgradeTests {
             let result = try await machine.preflight()
             #expect(result.findings.map(\.text) == ["\(Self.folder)/k3s is version v1.36.2+k3s1, not v1.35.6"])
             #expect(result.items.filter { !$0.isPresent }.map(\.name).contains("v1.35.6/k3s"))
-            #expect(try await machine.prepare().failedStep == "binary is there and whole")
+            #expect(try await machine.prepare().failedStep == "verify the binary")
             #expect(try await machine.perform().failedStep == "replace the binary")
             #expect(try await machine.command("ls -A /opt/bin; /opt/bin/k3s").hasPrefix("k3s\nk3s version v1.34.1+old"))
 
@@ -250,14 +250,14 @@ struct RancherUpgradeTests {
                 machine.environment.targetVersion = version
                 let result = try await machine.preflight()
                 #expect(result.findings == [] && result.items.map(\.isPresent) == [true, true])
-                #expect(try await (machine.prepare() + machine.perform()).notDone == ["bring the files: alreadyDone"])
+                #expect(try await (machine.prepare() + machine.perform()).notDone == ["upload files: alreadyDone"])
             }
             let installed = try await machine.command("rpm --query --all | sort")
             #expect(installed == "rke2-agent-1.36.2~rke2r1-1.noarch\nrke2-common-1.36.2~rke2r1-1.noarch\n")
             #expect(try await machine.perform().map(\.outcome) == [.alreadyDone, .done])
             machine.environment.targetVersion = "v1.37.0"
             #expect(try await machine.preflight().items.map(\.isPresent) == [false, false])
-            #expect(try await machine.prepare().failedStep == "archive is there and whole")
+            #expect(try await machine.prepare().failedStep == "verify the archive")
         }
     }
 
@@ -309,7 +309,7 @@ struct RancherUpgradeTests {
         try await withNode("k3s", as: .firstControlPlane, after: setUp) { machine in
             let findings = try await machine.preflight().findings
             #expect(findings.map(\.code) == ["sql-snapshot"] && !"\(findings)".contains("hunter2"))
-            #expect(try await machine.prepare().failedStep == "reach the datastore")
+            #expect(try await machine.prepare().failedStep == "check datastore access")
             machine.inputs["SNAPSHOT_DIR"] = "none"
             #expect(try await machine.preflight().findings == [])
             let notice = "no datastore snapshot was taken, because SNAPSHOT_DIR is none"

@@ -51,7 +51,7 @@ import Testing
     }
 
     private static let refused = failed(
-        "reboot: inhibited by another process on the machine",
+        "reboot blocked by an inhibitor lock on the machine",
         "apt 0 root 9 apt-get shutdown Packages are installed block\n"
     )
 
@@ -72,7 +72,7 @@ import Testing
             given: { node, _ in node.options.rebootCommand = "true" },
             trace: "run old",
             waits: Array(repeating: 3, count: 20) + [1],
-            report: failed("did not come back within 1m1s")
+            report: failed("the machine did not come back within 1m1s")
         ),
         RebootScenario(
             testDescription: "broken connections and refused logins are part of it",
@@ -128,7 +128,7 @@ import Testing
             testDescription: "a reboot command that fails is not waited for",
             given: { node, _ in node.options.rebootCommand = "echo a password is required >&2; exit 1" },
             trace: "run old",
-            report: failed("reboot: exit status 1", "a password is required\n")
+            report: failed("the reboot command failed with exit status 1", "a password is required\n")
         ),
         RebootScenario(
             testDescription: "it waits until the package manager on the machine has ended",
@@ -162,7 +162,7 @@ import Testing
             testDescription: "a machine without a boot id is not rebooted",
             given: { node, _ in node.options.bootIDFile = "/no/boot" },
             trace: "run",
-            report: failed("reboot: no boot ID in /no/boot")
+            report: failed("cannot reboot because no boot ID was found in /no/boot")
         ),
     ]
 

@@ -41,23 +41,24 @@ struct ResetTests {
     @Test func `a machine that stays silent gets no second reset`() async throws {
         try await reboot(
             resetCommand: "true",
-            expecting: "did not come back within 5s, even after a reset",
+            expecting: "the machine did not come back within 5s, even after a reset",
             resets: "a"
         )
     }
 
     @Test func `the error of the command reaches the user`() async throws {
-        let failure = "did not come back within 5s; resetCommand: exit status 1: no session"
+        let failure = "the machine did not come back within 5s; resetCommand: exit status 1: no session"
         try await reboot(resetCommand: "echo no session >&2; exit 1", expecting: failure, resets: "a")
     }
 
     @Test func `a machine that answers is not reset`() async throws {
-        let failure = "did not come back within 5s; not reset: its SSH port responds"
+        let failure =
+            "the machine did not come back within 5s; Evenkeel did not run `resetCommand`, because the machine still accepts connections on its SSH port"
         try await reboot(with: "true", resetCommand: "true", expecting: failure, resets: "")
     }
 
     @Test func `a machine is not reset against the word of the run`() async throws {
-        let failure = "did not come back within 5s; not reset: it serves"
+        let failure = "the machine did not come back within 5s; Evenkeel did not run `resetCommand`, because it serves"
         try await reboot(resetCommand: "true", obstacle: "it serves", expecting: failure, resets: "")
     }
 }

@@ -39,7 +39,7 @@ struct StepNoticeScannerTests {
 
     @Test func `the number and length of notices are limited, and truncation is visible`() {
         let many = notices((1...50).map { "evenkeel-notice: \($0)\n" }.joined())
-        #expect(many == (1...20).map { "\($0)" } + ["more than 20 notices: the rest are dropped"])
+        #expect(many == (1...20).map { "\($0)" } + ["the script printed more than 20 notices; the rest were dropped"])
         let long = notices("evenkeel-notice: " + String(repeating: "한", count: 1000))
         #expect(long == [String(repeating: "한", count: 166) + "…"])
     }

@@ -77,7 +77,7 @@ struct UpdatePlaybookTests {
             #expect(try await machine.preflight().sortedCodes == [site.interruptedCode])
             try await machine.command(site.finish)
 
-            #expect(try await machine.prepare().lines == ["send the packages: done"])
+            #expect(try await machine.prepare().lines == ["upload packages: done"])
             #expect(try await machine.needs(["PACKAGES": ""]).outcome == .done)
             try await expectUpdated(machine, site)
             #expect(try await machine.command("kubelet") == "kubelet 1.35.4\n")

@@ -44,8 +44,11 @@ import Testing
                     step(bringing: "missing", to: node.path("x")),
                     "cannot read \(node.path("missing")) (No such file or directory)"
                 ),
-                (step(bringing: "boot", to: "${NONE}"), "upload: `` is not an absolute file path"),
-                (step(bringing: "boot", to: "relative"), "upload: `relative` is not an absolute file path"),
+                (step(bringing: "boot", to: "${NONE}"), "upload: upload destination `` is not an absolute file path"),
+                (
+                    step(bringing: "boot", to: "relative"),
+                    "upload: upload destination `relative` is not an absolute file path"
+                ),
                 (step(bringing: "boot", to: "/proc/nothing/x"), "/proc/nothing/x: "),
                 (
                     step(bringing: "boot", to: node.path("x"), sha256: String(repeating: "0", count: 64)),
@@ -76,7 +79,7 @@ import Testing
             #expect(node.exists(staged) && !node.exists("dir/file") && !node.exists("ran"))
             let again = try await shell.stage([good, step(bringing: "file", to: "b")], on: node.target, variables: [:])
             #expect(again.files.map(\.outcome) == [.present])
-            #expect(again.failure == "s: upload: `b` is not an absolute file path")
+            #expect(again.failure == "s: upload: upload destination `b` is not an absolute file path")
             // Deletes the local file, so the step can only succeed with the staged copy.
             try FileManager.default.removeItem(atPath: node.path("file"))
             #expect(try await shell.perform(good, on: node.target).failure == nil)

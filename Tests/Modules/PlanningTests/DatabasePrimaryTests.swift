@@ -24,7 +24,7 @@ struct DatabasePrimaryTests {
         let plan = plan(cluster, maxOut: maxOut)
         #expect(plan.violations(on: cluster).isEmpty)
         #expect(plan.waves.last?.nodes.contains(node) == true, "\(plan.waves.map(\.nodes))")
-        #expect(plan.waves.last?.reason.contains("hosts leader shop/pg-1") == true)
+        #expect(plan.waves.last?.reason.contains("the leader pod shop/pg-1 moves in this wave") == true)
         #expect(plan.waves.count == Self.planIgnoringPrimaries(cluster, maxOut).waves.count)
     }
 
@@ -53,7 +53,7 @@ struct DatabasePrimaryTests {
             builder.addWorkload("cache", on: ["w-1", "w-2"])
             for pod in ["cache-1", "cache-2"] { builder[pod].isPrimary = true }
         }
-        #expect(!plan(cluster).waves.contains { $0.reason.contains("hosts leader") })
+        #expect(!plan(cluster).waves.contains { $0.reason.contains("because the leader pod") })
     }
 
     @Test func `on random clusters, draining primaries last causes fewer switchovers`() {

@@ -117,7 +117,7 @@ import Testing
         #expect(plan.waves.isEmpty)
         #expect(plan.nodes(.barePod) == ["w-2"])
         #expect(Set(plan.nodes(.versionSkew)).isSuperset(of: ["cp-1", "cp-2", "cp-3"]))
-        #expect(plan.findings.contains { $0.rule == .versionSkew && $0.message.contains("w-2 at v1.28.3") })
+        #expect(plan.findings.contains { $0.rule == .versionSkew && $0.message.contains("w-2 runs v1.28.3") })
     }
 
     @Test func `a blocked worker that needs no intermediate version blocks no other node`() throws {
@@ -177,7 +177,11 @@ import Testing
             MaintenancePolicy(pools: pools.map { NodePoolMaxUnavailable(selector: $0, maxOut: .count(1)) })
         )
         let reported = plan.findings.filter { $0.rule == .missingPool }
-        #expect(reported.map(\.message) == ["no node matches pool=gpuu, so this pool's limit has no effect"])
+        #expect(
+            reported.map(\.message) == [
+                "no node matches the pool selector `pool=gpuu`, so that pool's limit has no effect"
+            ]
+        )
         #expect(reported.map(\.severity) == [.warning])
     }
 

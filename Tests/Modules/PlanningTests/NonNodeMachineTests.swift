@@ -83,7 +83,7 @@ struct ExternalEtcdTests {
     @Test func `a plan names the listed machines that its playbook does not maintain, unless they are skipped`() {
         let cluster = cluster("cp-1 cp-2 anonymous")
         verifiedPlan(cluster, others: machines(.etcd, 1))
-            .check(["cp-1", "cp-2"], ["control-plane-quorum -: does not maintain m-1 … `roles: [etcd]`"])
+            .check(["cp-1", "cp-2"], ["control-plane-quorum -: this plan skips m-1 … `roles: [etcd]`"])
         verifiedPlan(cluster, PlanRequest(purpose: .maintenance, skippedNodes: ["m-1"]), others: machines(.etcd, 1))
             .check(["cp-1", "cp-2"], without: [.controlPlaneQuorum, .missingNode])
     }
@@ -100,7 +100,7 @@ struct ExternalEtcdTests {
         let broken = cluster("cp-1 cp-2 192.0.2.1") { $0[node: "cp-2"].ready = false }
         let request = PlanRequest(purpose: .maintenance, nodeNames: [])
         var plan = verifiedPlan(broken, request, machines: machines(.etcd, 1))
-        plan.check([], ["control-plane-quorum m-1: obstacle … only 1 of 3 … fix cp-2"])
+        plan.check([], ["control-plane-quorum m-1: obstacle … only 1 of 3 … repair cp-2"])
         #expect(plan.request.machines == [] && plan.request.otherMachines == machines(.etcd, 1))
 
         (plan.request.machines, plan.request.otherMachines) = (machines(.etcd, 1), [])
@@ -123,7 +123,12 @@ struct ExternalEtcdTests {
 
         let request = PlanRequest(purpose: .upgrade(to: v(36, 1)))
         let upgrade = verifiedPlan(cluster("balancer"), request, machines: all, found: [full])
-        upgrade.check([], ["m-1", "m-3", "cp-1", "cp-2"].map { "control-plane-first \($0): is blocked: machine m-2" })
+        upgrade.check(
+            [],
+            ["m-1", "m-3", "cp-1", "cp-2"].map {
+                "control-plane-first \($0): cannot be upgraded until external host m-2"
+            }
+        )
         #expect(upgrade.request.machines == [] && upgrade.versions == [])
     }
 
@@ -191,7 +196,13 @@ struct ExternalControllerTests {
     @Test func `controllers stay as they are if a blocked worker would fall too far behind`() {
         let blocked = cluster { $0.addPod("debug", on: "w-2") }
         var plan = verifiedPlan(blocked, upgrade, machines: machines(.controller, 1))
-        plan.check([], ["version-skew m-1: w-2 at v1.32.1+k0s is too far behind v1.34.1", "control-plane-first w-1"])
+        plan.check(
+            [],
+            [
+                "version-skew m-1: the kubelet on w-2 is at v1.32.1+k0s, which is too old for an API server at v1.34.1",
+                "control-plane-first w-1",
+            ]
+        )
         #expect(plan.request.machines == [] && plan.versions == [])
 
         (plan.request.machines, plan.versionsWithoutWaves) = (machines(.controller, 1), [v(33, 9), v(34, 1)])
@@ -207,7 +218,7 @@ struct ExternalControllerTests {
 
     @Test func `controllers are not downgraded`() {
         verifiedPlan(cluster(server: 36, workers: [35]), upgrade, machines: machines(.controller, 1))
-            .check([], ["version-skew m-1: an API server runs v1.36.1+k0s"])
+            .check([], ["version-skew m-1: an API server already runs v1.36.1+k0s"])
     }
 
     @Test(arguments: [(1, "1 controller"), (2, "2 etcd members")])

@@ -42,7 +42,7 @@ import Testing
         #expect(found.map(\.wave) == [1, 2])
         #expect(
             found.map(reason)
-                == Array(repeating: "max-out: that wave is full: it has 1, and the node limit is 1", count: 2)
+                == Array(repeating: "max-out: already full (nodes: 1, limit: 1)", count: 2)
         )
     }
 
@@ -52,15 +52,15 @@ import Testing
         arguments: [
             (
                 [1, 1], ["w-3", "w-3"], MaintenancePolicy(maxOut: .count(2)),
-                "budget: PDB shop/web allows 1 at once, but the wave evicts 2 in 1 round"
+                "budget: PDB shop/web limits evictions to 1 per round, but the wave evicts 2 of its pods in 1 round"
             ),
             (
                 [], [], MaintenancePolicy(maxOut: .count(2), oneZoneAtATime: true),
-                "zone: nodes from several zones (a, b)"
+                "zone: the wave spans several zones (a, b)"
             ),
             (
                 [3, 2], ["w-3", "w-1"], MaintenancePolicy(maxOut: .count(2), defaultBudget: nil),
-                "room: pod shop/web-2 requests 2 cores, but the best node, w-3, has 1 cores free"
+                "room: pod shop/web-2 requests 2 cores, but even the best candidate, node w-3, has only 1 cores free"
             ),
         ] as [([Int64], [String], MaintenancePolicy, String)]
     )
@@ -126,7 +126,7 @@ import Testing
         plan.waves[0].isCanary = true
         #expect(
             reason(alternatives(plan, cluster, "w-2").first)
-                == "canary: that wave is the canary, limited to 1 of the nodes"
+                == "canary: that wave is a canary wave, and the limit on canary nodes (1) would be exceeded"
         )
     }
 
@@ -141,12 +141,12 @@ import Testing
         #expect(member.assignments.map(\.wave) == [2, 5])
         #expect(
             member.assignments[0].earlier.map(reason)
-                == ["control-plane: control-plane nodes go one at a time, and cp-1 is in that wave"]
+                == ["control-plane: control-plane nodes are maintained one at a time, and cp-1 is in that wave"]
         )
         #expect(member.assignments[1].earlier.map(\.wave) == [3, 4])
         #expect(
             reason(member.assignments[1].earlier[0])
-                == "version: that wave upgrades nodes to v1.29, but cp-2 is being upgraded to v1.30"
+                == "version: that wave only upgrades nodes to v1.29, and cp-2 is being upgraded to v1.30"
         )
         let worker = alternatives(plan, builder.cluster, "w-1")
         #expect(
@@ -164,12 +164,12 @@ import Testing
     }
 
     @Test(arguments: [
-        (PlanRequest(purpose: .maintenance, skippedNodes: ["w-1"]), "the plan skips it"),
+        (PlanRequest(purpose: .maintenance, skippedNodes: ["w-1"]), "the plan explicitly skips this node"),
         (
             PlanRequest(purpose: .maintenance, selector: LabelSelector(matchLabels: ["pool": "gpu"])),
-            "the plan's selector does not match its labels"
+            "the node's labels do not match the plan's selector"
         ),
-        (PlanRequest(purpose: .maintenance, nodeNames: ["w-2"]), "it is not among the nodes that the plan names"),
+        (PlanRequest(purpose: .maintenance, nodeNames: ["w-2"]), "the plan does not include this node"),
         (PlanRequest(purpose: .replace(node: "w-2", with: nil)), "the plan only replaces w-2"),
     ])
     func `the explanation says why a node is not selected`(request: PlanRequest, why: String) {

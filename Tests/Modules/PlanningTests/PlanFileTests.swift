@@ -27,7 +27,7 @@ import Testing
                 nodes: ["w-1"],
                 moves: [PlannedPodMove(pod: web, from: "w-1", to: "w-2")],
                 budgets: [DisruptionBudgetUsage(budget: "shop/web", evictions: 1, allowed: 1, isDefault: false)],
-                reason: "1 of 1 allowed out"
+                reason: "1 of at most 1 unavailable"
             )
         ],
         findings: [
@@ -133,22 +133,31 @@ import Testing
     }
 
     @Test(arguments: [
-        (#""perZone":"50%""#, #""perZone":"half""#, #"policy.perZone is "half", which is not N or N%"#),
-        (#""maxOut":"20%""#, #""maxOut":"-1""#, #"policy.pools[1].maxOut is "-1", which is not N or N%"#),
-        (#""NotIn""#, #""Not""#, #"policy.pools[1].selector.matchExpressions[0].operator is "Not""#),
-        (#""nodes":1,"soak"#, #""nodes":0,"soak"#, #"policy.canary.nodes is "0""#),
-        (#""soakSeconds":300"#, #""soakSeconds":-1"#, #"policy.canary.soakSeconds is "-1""#),
+        (
+            #""perZone":"50%""#, #""perZone":"half""#,
+            #"policy.perZone has the invalid value "half" (expected a count or a percentage)"#
+        ),
+        (
+            #""maxOut":"20%""#, #""maxOut":"-1""#,
+            #"policy.pools[1].maxOut has the invalid value "-1" (expected a count or a percentage)"#
+        ),
+        (#""NotIn""#, #""Not""#, #"policy.pools[1].selector.matchExpressions[0].operator has the invalid value "Not""#),
+        (#""nodes":1,"soak"#, #""nodes":0,"soak"#, #"policy.canary.nodes has the invalid value "0""#),
+        (#""soakSeconds":300"#, #""soakSeconds":-1"#, #"policy.canary.soakSeconds has the invalid value "-1""#),
         (
             #""jobWaitSeconds":1800"#, #""jobWaitSeconds":9223372036854775807"#,
-            #"policy.jobWaitSeconds is "9223372036854775807""#
+            #"policy.jobWaitSeconds has the invalid value "9223372036854775807""#
         ),
-        (#""high":900"#, #""high":1e300"#, #"estimate.high is "1e+300""#),
-        (#""jobWaitSeconds":1800"#, #""jobWaitSeconds":-5"#, #"policy.jobWaitSeconds is "-5""#),
-        (#""rule":"bare-pod""#, #""rule":"version-skew""#, #"policy.waivers[0].rule is "version-skew""#),
-        (#""rule":"bare-pod""#, #""rule":"new""#, #"policy.waivers[0].rule is "new""#),
-        (#""2025-12-25T00:00:00.000Z""#, #""soon""#, #"policy.waivers[0].expires is "soon""#),
-        (#""node":"w-1","#, #""node":"","#, #"campaign.node is """#),
-        (#""version":"v1.29""#, #""version":"x""#, #"waves[0].version is "x""#),
+        (#""high":900"#, #""high":1e300"#, #"estimate.high has the invalid value "1e+300""#),
+        (#""jobWaitSeconds":1800"#, #""jobWaitSeconds":-5"#, #"policy.jobWaitSeconds has the invalid value "-5""#),
+        (
+            #""rule":"bare-pod""#, #""rule":"version-skew""#,
+            #"policy.waivers[0].rule has the invalid value "version-skew""#
+        ),
+        (#""rule":"bare-pod""#, #""rule":"new""#, #"policy.waivers[0].rule has the invalid value "new""#),
+        (#""2025-12-25T00:00:00.000Z""#, #""soon""#, #"policy.waivers[0].expires has the invalid value "soon""#),
+        (#""node":"w-1","#, #""node":"","#, #"campaign.node has the invalid value """#),
+        (#""version":"v1.29""#, #""version":"x""#, #"waves[0].version has the invalid value "x""#),
     ])
     func `an invalid value of an optional key is reported with its path`(
         old: String,
@@ -166,25 +175,37 @@ import Testing
     }
 
     @Test(arguments: [
-        ("evenkeel/v1", "evenkeel/v2", "this is Plan of evenkeel/v2, not a plan: "),
-        (#""Plan""#, #""Playbook""#, "this is Playbook of evenkeel/v1, not a plan: "),
+        ("evenkeel/v1", "evenkeel/v2", "expected a plan, but found Plan of evenkeel/v2; "),
+        (#""Plan""#, #""Playbook""#, "expected a plan, but found Playbook of evenkeel/v1; "),
         (
             #""severity":"note""#, #""severity":"dire""#,
-            #"findings[1].severity is "dire", which is not obstacle, warning"#
+            #"findings[1].severity has the invalid value "dire" (expected obstacle, warning or note)"#
         ),
-        (#""rule":"bare-pod""#, #""rule":"new""#, #"findings[0].rule is "new""#),
-        (#""pod":"shop/web-1","to""#, #""pod":"web-1","to""#, #"waves[0].moves[0].pod is "web-1", which is not NAME"#),
-        (#""pod":"shop/web-1","rule""#, #""pod":"a/b/c","rule""#, #"findings[0].pod is "a/b/c""#),
-        (#""budget":"shop/web","fix""#, #""budget":"web","fix""#, #"findings[0].budget is "web""#),
-        (#""number":1"#, #""number":0"#, #"waves[0].number is "0""#),
-        (#"out","rounds":2"#, #"out","rounds":0"#, #"waves[0].rounds is "0""#),
-        (#"out","rounds":2"#, #"out","rounds":9223372036854775807"#, #"waves[0].rounds is "9223372036854775807""#),
-        (#""maxOut":"10%""#, #""maxOut":"some""#, #"policy.maxOut is "some", which is not N or N%"#),
-        (#""defaultBudget":"2""#, #""defaultBudget":"x""#, #"policy.defaultBudget is "x""#),
-        (#""version":"v1.36.2""#, #""version":"new""#, #"campaign.version is "new""#),
-        (#""purpose":"upgrade""#, #""purpose":"repair""#, #"campaign.purpose is "repair""#),
-        (#""purpose":"upgrade""#, #""purpose":"replace""#, #"campaign.node is """#),
-        (#""DoesNotExist""#, #""Near""#, #"campaign.selector.matchExpressions[0].operator is "Near""#),
+        (#""rule":"bare-pod""#, #""rule":"new""#, #"findings[0].rule has the invalid value "new""#),
+        (
+            #""pod":"shop/web-1","to""#, #""pod":"web-1","to""#,
+            #"waves[0].moves[0].pod has the invalid value "web-1" (expected NAMESPACE/NAME)"#
+        ),
+        (#""pod":"shop/web-1","rule""#, #""pod":"a/b/c","rule""#, #"findings[0].pod has the invalid value "a/b/c""#),
+        (#""budget":"shop/web","fix""#, #""budget":"web","fix""#, #"findings[0].budget has the invalid value "web""#),
+        (#""number":1"#, #""number":0"#, #"waves[0].number has the invalid value "0""#),
+        (#"unavailable","rounds":2"#, #"unavailable","rounds":0"#, #"waves[0].rounds has the invalid value "0""#),
+        (
+            #"unavailable","rounds":2"#, #"unavailable","rounds":9223372036854775807"#,
+            #"waves[0].rounds has the invalid value "9223372036854775807""#
+        ),
+        (
+            #""maxOut":"10%""#, #""maxOut":"some""#,
+            #"policy.maxOut has the invalid value "some" (expected a count or a percentage)"#
+        ),
+        (#""defaultBudget":"2""#, #""defaultBudget":"x""#, #"policy.defaultBudget has the invalid value "x""#),
+        (#""version":"v1.36.2""#, #""version":"new""#, #"campaign.version has the invalid value "new""#),
+        (#""purpose":"upgrade""#, #""purpose":"repair""#, #"campaign.purpose has the invalid value "repair""#),
+        (#""purpose":"upgrade""#, #""purpose":"replace""#, #"campaign.node has the invalid value """#),
+        (
+            #""DoesNotExist""#, #""Near""#,
+            #"campaign.selector.matchExpressions[0].operator has the invalid value "Near""#
+        ),
     ])
     func `an invalid value is reported with its path`(old: String, new: String, message: String) throws {
         try expect(Self.sample, with: new, for: old, isRefusedWith: message)

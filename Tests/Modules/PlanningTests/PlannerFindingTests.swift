@@ -62,8 +62,8 @@ import Testing
 
     @Test func `an impossible PDB is reported with its numbers and a fix`() {
         let finding =
-            "impossible-budget w-1: PDB shop/license (minAvailable 1) requires 1 of 1 healthy: it never allows eviction "
-            + "… scale up to 2 replicas (minReplicas, if autoscaled), or lower minAvailable"
+            "impossible-budget w-1: PDB shop/license (minAvailable 1) never allows an eviction (1 of 1 must be healthy) "
+            + "… scale up to 2 replicas (raise minReplicas if autoscaled), or lower minAvailable"
         plan(of: 2) {
             $0.addWorkload("license", on: ["w-1"])
             $0.addBudget("license", app: "license", .minAvailable(.count(1)))
@@ -77,7 +77,7 @@ import Testing
             $0.addBudget("db", app: "db", .minAvailable(.count(2)))
         }
         #expect(plan.obstacles.map(\.rule) == [.exhaustedBudget])
-        #expect(plan.obstacles.map(\.fix) == ["wait until its pods are healthy"])
+        #expect(plan.obstacles.map(\.fix) == ["wait until the pods are healthy"])
     }
 
     /// Each pod runs on its own node, out of six. The last `broken` pods are not Ready.
@@ -140,13 +140,13 @@ import Testing
         }.check(
             ["w-1", "w-3"],
             [
-                "no-room w-2: requests 5.5 cores … w-1, is short by 1.5 cores",
+                "no-room w-2: requests 5.5 cores … w-1, is 1.5 cores short",
                 "pinned-pod w-1: warning … kubernetes.io/hostname=w-1",
             ]
         )
         plan(of: 2) {
             for node in ["w-1", "w-2"] { $0.addWorkload(node, on: [node], cpu: 3000) }
-        }.check([], ["no-room w-1: the best-fitting node, w-2, is short by 2 cores", "no-room w-2"])
+        }.check([], ["no-room w-1: even the closest fit, w-2, is 2 cores short", "no-room w-2"])
     }
 
     @Test func `nodes that are not Ready or externally cordoned are skipped`() {
@@ -187,8 +187,8 @@ import Testing
             }
             return plan(cluster, nodes: ["w-1"]).finding(.exhaustedBudget)?.fix
         }
-        #expect(fix(.minAvailable(.count(2))) == "wait until its pods are healthy, or add a replica")
-        let waitAdvice = "wait until shop/web-3 is Ready, and fix it if it does not recover"
+        #expect(fix(.minAvailable(.count(2))) == "wait until the pods are healthy, or add a replica")
+        let waitAdvice = "wait for shop/web-3 to become Ready, or fix it if it does not recover"
         #expect(fix(.maxUnavailable(.count(1))) == waitAdvice)
     }
 
@@ -212,10 +212,10 @@ import Testing
         }
         let patch = #": kubectl -n shop patch pdb db -p '{"spec":{"minAvailable":2}}'"#
         let lowering = "lower minAvailable to 2, because no other node could take an extra replica" + patch
-        let raising = "scale up to 4 replicas (minReplicas, if autoscaled), or lower minAvailable" + patch
+        let raising = "scale up to 4 replicas (raise minReplicas if autoscaled), or lower minAvailable" + patch
         #expect(fix(replicas: 3, minAvailable: 3) == (nodes == 3 ? lowering : raising))
         // A user who has already added a replica now has an unschedulable pod.
-        let waitAdvice = "wait until its pods are healthy, or add a replica"
+        let waitAdvice = "wait until the pods are healthy, or add a replica"
         #expect(fix(replicas: 4, minAvailable: 3) == (nodes == 3 ? lowering : waitAdvice))
     }
 
@@ -232,7 +232,7 @@ import Testing
         let findings = plan.findings.filter { $0.rule == .toleratesCordon }
         #expect(findings.map(\.severity) == (allowed == 1 ? [.warning, .note] : [.note]))
         let fix =
-            #"shop/typha to allow 2 unavailable: kubectl -n shop patch pdb typha -p '{"spec":{"maxUnavailable":2}}'"#
+            #"shop/typha to allow 2 unavailable at a time: kubectl -n shop patch pdb typha -p '{"spec":{"maxUnavailable":2}}'"#
         #expect(allowed > 1 || findings.first?.fix.hasSuffix(fix) == true)
     }
 
@@ -258,7 +258,7 @@ import Testing
             $0.addWorkload("files", kind: WorkloadID.serviceKind, on: ["w-1"])
             $0[node: "w-2"].unschedulable = true
         }
-        let outage = "add a replica first, wherever the replica count of Service files is set"
+        let outage = "add a replica first (raise the replica count of Service files wherever it is configured)"
         let findings = ["single-replica w-1: \(outage)", "foreign-cordon w-2: `evenkeel uncordon w-2 --owner nobody`"]
         plan.check(["w-1", "w-3"], findings)
     }
@@ -327,12 +327,14 @@ import Testing
     @Test(arguments: [
         (
             "1.33.4", "cri-o://1.33.2", "1.34.1",
-            ["the runtime CRI-O v1.33.2 supports only the matching Kubernetes minor version"]
+            ["the container runtime CRI-O v1.33.2 supports only the matching Kubernetes minor version"]
         ),
         ("1.33.4", "cri-o://1.34.0", "1.34.1", []),
         (
             "1.33.8+k0s", "", "1.33.8+k0s.1",
-            ["the nodes do not report their build, so it is unknown whether they run v1.33.8+k0s.1"]
+            [
+                "the nodes report their version without the build suffix, so Evenkeel cannot tell whether they already run v1.33.8+k0s.1"
+            ]
         ),
         ("1.33.8+k0s", "", "1.33.8+k0s.0", []),
     ])
@@ -368,7 +370,7 @@ import Testing
             request: PlanRequest(purpose: .maintenance),
             createdAt: Instant(milliseconds: 0)
         ).plan()
-        #expect(plan.finding(.evictionForbidden)?.message.hasSuffix("the policy wants a team") == true)
+        #expect(plan.finding(.evictionForbidden)?.message.hasSuffix("(the policy wants a team)") == true)
         #expect(!plan.nodes.contains("w-1"))
     }
 }

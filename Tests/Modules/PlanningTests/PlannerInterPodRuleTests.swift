@@ -7,8 +7,8 @@ import Testing
 @Suite struct PlannerInterPodRuleTests {
     @Test func `no node can be replaced if each node has one replica with anti-affinity`() {
         let finding =
-            "pod-anti-affinity w-1: shop/web-1 on w-1 has anti-affinity to pods on 2 of the 2 other nodes it can "
-            + "run on, such as shop/web-2 on w-2"
+            "pod-anti-affinity w-1: shop/web-1 on w-1 cannot run alongside certain pods, and these occupy 2 of the 2 other nodes it "
+            + "could otherwise use (for example, shop/web-2 on w-2)"
         plan(of: 3, replacing: "w-1") {
             $0.addWorkload("web", on: ["w-1", "w-2", "w-3"]) { $0.podAntiAffinity = [term("web", hostKey)] }
         }.check([], [finding])
@@ -92,9 +92,9 @@ import Testing
         let cluster = Cluster(nodes: nodes, pods: [], notes: lost + [.duplicate(object: "Node w-1")])
         let odd = plan(cluster, nodes: ["w-1"]).findings.filter { $0.rule == .inconsistentObject }
         #expect(odd.map(\.severity) == [.warning, .warning])
-        #expect(odd.first?.message == "Node w-1: has two different definitions; using the later one")
-        #expect(odd.last?.message.hasPrefix("pod shop/p-1: node w-9") == true)
-        #expect(odd.last?.message.hasSuffix("(and 2 similar)") == true)
+        #expect(odd.first?.message == "Node w-1 is defined twice with different content; using the last definition")
+        #expect(odd.last?.message.hasPrefix("pod shop/p-1 is on node w-9") == true)
+        #expect(odd.last?.message.hasSuffix("(and 2 more like this)") == true)
     }
 
     /// Plans a drain of w-1, where two pods use the claim `data`. The node w-2 cannot fit both.
@@ -122,6 +122,6 @@ import Testing
         #expect(Set(moves.map(\.to)).count == 1)
         let local = Volume(claim: data, binding: .bound(volume: "pv"), nodeAffinity: [onHosts("w-1")], isLocal: true)
         let finding = database([local]).finding(.volume)
-        #expect(finding?.message.contains("is local to w-1, and the 4 other nodes cannot reach it") == true)
+        #expect(finding?.message.contains("is local to w-1, and the 4 other eligible nodes cannot reach it") == true)
     }
 }

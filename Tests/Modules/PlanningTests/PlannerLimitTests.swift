@@ -72,7 +72,11 @@ import Testing
         }
         for replacementNode in ["cp-4", nil] {
             let replaced = plan(cluster, MaintenancePolicy(), purpose: .replace(node: "cp-1", with: replacementNode))
-            #expect(replaced.finding(.controlPlaneQuorum)?.message.contains("it remains an etcd member") == true)
+            #expect(
+                replaced.finding(.controlPlaneQuorum)?.message.contains(
+                    "does not remove control-plane node cp-1 from etcd"
+                ) == true
+            )
         }
         let drain = PlanRequest(purpose: .replace(node: "cp-1", with: nil), awaitsUncordon: true)
         let drained = hop(cluster, MaintenancePolicy(), drain)

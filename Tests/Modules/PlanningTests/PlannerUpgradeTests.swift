@@ -34,7 +34,11 @@ import Testing
     @Test func `an upgrade by one minor plans the control plane, then the workers`() {
         let plan = plan("1.35.1 1.35.1 1.35.1", "1.35.1 1.33.0")
         #expect(plan.waves.map(\.nodes) == [["cp-1"], ["cp-2"], ["cp-3"], ["w-1", "w-2"]])
-        #expect(plan.findings.map(\.message) == ["no add-on was recognized by its image, so none was checked"])
+        #expect(
+            plan.findings.map(\.message) == [
+                "no known add-on images were found, so add-on compatibility was not checked"
+            ]
+        )
     }
 
     @Test(arguments: [

@@ -17,7 +17,10 @@ import Testing
         #expect(plan.obstacles.isEmpty)
         #expect(plan.findings.map(\.rule) == [.podAntiAffinity, .podAntiAffinity, .podAntiAffinity])
         let message = plan.finding(.podAntiAffinity)?.message ?? ""
-        #expect(message.hasSuffix("it waits for w-1 and is unavailable for 2 min 30 s to 13 min"), "\(message)")
+        #expect(
+            message.hasSuffix("it must wait for w-1 to return, so it will be unavailable for 2 min 30 s to 13 min"),
+            "\(message)"
+        )
     }
 
     @Test func `a pod moves to another node if it can, instead of waiting`() {
@@ -89,8 +92,8 @@ import Testing
             .check(["w-1", "w-2"])
         plan(of: 2) { $0.addPinned("es", on: ["w-1", "w-1", "w-2"], allowed: 2) }.check(["w-2"], ["lost-majority w-1"])
         let finding =
-            "pinned-pod w-1: shop/es-1 … shop/es allows 1 unavailable at a time, but 2 would be down as long as the node is … "
-            + "relax the PDB shop/es to allow 2 unavailable, at the cost of quorum"
+            "pinned-pod w-1: shop/es-1 … shop/es allows only 1 unavailable at a time and 2 pods would be down … "
+            + "relax the PDB shop/es to allow 2 unavailable at a time, although the workload would then lose quorum"
         plan(of: 2) { $0.addPinned("es", on: ["w-1", "w-1", "w-2"], allowed: 1) }
             .check(["w-2"], [finding, "pinned-pod w-1: shop/es-2", "pinned-pod w-2"])
     }
@@ -101,10 +104,10 @@ import Testing
         plan(of: 2, nodes: ["w-1"]) { $0.addPinned("solo", kind: "Deployment", on: ["w-1"]) }
             .check(
                 ["w-1"],
-                ["pinned-pod w-1: and Deployment shop/solo is down for \(Self.time)"],
+                ["pinned-pod w-1: so Deployment shop/solo will be down for \(Self.time)"],
                 without: [.singleReplica]
             )
-        let down = "pinned-pod w-1: and StatefulSet shop/es is down for \(Self.time)"
+        let down = "pinned-pod w-1: so StatefulSet shop/es will be down for \(Self.time)"
         plan(of: 2, nodes: ["w-1"]) { $0.addPinned("es", on: ["w-1", "w-1"], allowed: 2) }.check(["w-1"], [down, down])
     }
 
@@ -130,7 +133,10 @@ import Testing
         }
         let finding = try #require(plan.finding(.pinnedPod))
         #expect(finding.outage == nil && finding.workload == nil)
-        #expect(finding.message.contains("it waits for w-1 and is unavailable"), "\(finding.message)")
+        #expect(
+            finding.message.contains("it must wait for w-1 to return, so it will be unavailable"),
+            "\(finding.message)"
+        )
     }
 
     /// The pod is either pinned to its node, or another workload fills the other node.
@@ -168,7 +174,10 @@ import Testing
         #expect(plan.nodes == (comesBack ? ["w-1"] : []))
         #expect(plan.violations(on: cluster).isEmpty)
         let message = plan.finding(.podAntiAffinity)?.message ?? ""
-        #expect(message.hasSuffix("is unavailable until someone uncordons it") == comesBack, "\(message)")
+        #expect(
+            message.hasSuffix("so it will be unavailable until someone uncordons the node") == comesBack,
+            "\(message)"
+        )
     }
 }
 

@@ -95,7 +95,7 @@ import Testing
         #expect(plan.nodes == (own == 1 ? [] : ["w-1"]))
         #expect(plan.obstacles.map(\.rule) == (own == 1 ? [.pinnedPod, .pinnedPod] : []))
         let fix =
-            #"relax the PDB shop/ai to allow 2 unavailable: kubectl -n shop patch pdb ai -p '{"spec":{"maxUnavailable":2}}'"#
+            #"relax the PDB shop/ai to allow 2 unavailable at a time: kubectl -n shop patch pdb ai -p '{"spec":{"maxUnavailable":2}}'"#
         #expect(plan.obstacles.allSatisfy { $0.subject == nil && $0.fix.hasSuffix(fix) })
     }
 
@@ -108,7 +108,10 @@ import Testing
         #expect(plan.nodes.isEmpty)
         #expect(plan.obstacles.map(\.rule) == [.noCapacity])
         #expect(plan.obstacles.first?.subject == nil)
-        #expect(plan.obstacles.first?.message.contains("its replacement pod requests more than that node has") == true)
+        #expect(
+            plan.obstacles.first?.message.contains("its replacement pod requests more resources than that node has")
+                == true
+        )
     }
 
     /// The node has lost a label, has a new taint, or has an external cordon.
@@ -125,11 +128,14 @@ import Testing
         #expect(plan.nodes.isEmpty)
         #expect(plan.obstacles.map(\.rule) == [.pinnedPod] && obstacle.subject == nil)
         let causes = [
-            "label": "w-1, which lacks the label pool=db",
-            "taint": "w-1, whose taint new:NoSchedule it does not tolerate",
+            "label": "w-1, because that node lacks the label pool=db",
+            "taint": "w-1, because it does not tolerate that node's taint new:NoSchedule",
             "cordon": "w-1, which stays cordoned",
         ]
-        #expect(obstacle.message.hasSuffix("it cannot wait for \(causes[change] ?? "")"), "\(obstacle.message)")
+        #expect(
+            obstacle.message.hasSuffix("it also cannot be rescheduled onto \(causes[change] ?? "")"),
+            "\(obstacle.message)"
+        )
         // The verifier finds the same problem independently.
         plan.waves = [Wave(number: 1, rounds: 1, nodes: ["w-1"], moves: [move("db-1", "w-1", "w-1")])]
         let violations: [String: PlanViolation.DestinationNodeViolation] = [

@@ -22,7 +22,7 @@ import Verifier
         let plan = plan(web(maxUnavailable: maxUnavailable), maxOut: 3, nodes: ["w-1", "w-2", "w-3"])
         #expect(plan.waves.map(\.rounds) == [rounds])
         #expect(plan.totals.evictions == 3)
-        let reason = "3 of 3 allowed out; 2 rounds; shop/web uses 3 of 4"
+        let reason = "3 out of service (node limit 3); 2 rounds; shop/web: 3 of 4 allowed evictions used"
         #expect(maxUnavailable < 3 || plan.waves.map(\.reason) == [reason], "it names the tightest budget")
         #expect(plan.violations(on: web(maxUnavailable: maxUnavailable)).isEmpty)
     }
@@ -84,7 +84,7 @@ import Verifier
         let plan = plan(builder.cluster, maxOut: 3, oneZoneAtATime: true)
         #expect(Set(plan.waves.map(\.nodes)) == [["w-1", "w-3", "w-5"], ["w-2", "w-4"]])
         #expect(plan.bounds.waves == 2)
-        #expect(plan.waves.contains { $0.reason == "zone b; 2 of 3 allowed out" })
+        #expect(plan.waves.contains { $0.reason == "zone b; 2 out of service (node limit 3)" })
     }
 
     @Test(arguments: [nil, 1, 2] as [Int?])
@@ -105,7 +105,7 @@ import Verifier
         let plan = plan(of: 3, maxOut: 3) { builder in builder.addControlPlane() }
         #expect(plan.waves.map(\.nodes) == [["cp-1"], ["cp-2"], ["cp-3"], ["w-1", "w-2", "w-3"]])
         #expect(plan.waves[0].reason == "control plane first, one at a time")
-        #expect(plan.waves[3].reason == "3 of 3 allowed out")
+        #expect(plan.waves[3].reason == "3 out of service (node limit 3)")
         #expect(plan.totals.waves == plan.bounds.waves)
     }
 

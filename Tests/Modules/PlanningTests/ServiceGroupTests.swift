@@ -60,8 +60,8 @@ struct ServiceGroupTests {
         let plan = plan(cluster, maxOut: 4)
         #expect(plan.nodes(.exhaustedBudget).sorted() == ["w-1", "w-3"])
         let finding = plan.finding(.exhaustedBudget)
-        #expect(finding?.message.contains("default budget for \(Self.name), which share it, (") == true)
-        let wait = "wait until shop/b-1 is Ready, and fix it if it does not recover"
+        #expect(finding?.message.contains("default budget for \(Self.name) combined (") == true)
+        let wait = "wait for shop/b-1 to become Ready, or fix it if it does not recover"
         #expect(finding?.fix == wait)
         #expect(plan.violations(on: cluster).isEmpty)
     }

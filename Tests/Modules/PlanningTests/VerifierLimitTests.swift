@@ -170,7 +170,7 @@ struct VerifierReplacementTests {
         #expect(scenario.violations == (isBroken ? [.controlPlane(quorum, wave: 1)] : []))
     }
 
-    @Test(arguments: ["etcd", "dqlite", "the managers' quorum"])
+    @Test(arguments: ["etcd", "dqlite", "Swarm Raft"])
     func `a wait for the quorum names the cluster's own datastore, and the node that is missing`(store: String) {
         var scenario = PlacementScenario()
         scenario.builder.addControlPlane()
@@ -180,7 +180,7 @@ struct VerifierReplacementTests {
         let verifier = PlanVerifier(cluster: cluster, policy: scenario.policy, request: scenario.campaign)
         #expect(
             verifier.quorumViolation(without: ["cp-2"], at: scenario.moment)
-                == "1 of 3 members of \(store) stay in service, but quorum is 2; already out of service: cp-3"
+                == "only 1 of 3 \(store) members would remain in service (quorum requires 2); already out of service: cp-3"
         )
     }
 }

@@ -65,38 +65,41 @@ struct PlanViolationTextTests {
     @Test(arguments: [
         (
             overspent("shop/web", 2, of: 1, wave: 4),
-            "wave 4: PDB shop/web allows 1 at once, but the wave evicts 2 in 1 round"
+            "wave 4: PDB shop/web limits evictions to 1 per round, but the wave evicts 2 of its pods in 1 round"
         ),
         (.node("w-3", .externalCordon(by: nil), wave: 6), "wave 6: node w-3 was cordoned by someone else"),
         (
             toW4(.taint(Taint(key: "gpu", effect: .noSchedule))),
-            "wave 1: pod shop/web-1 cannot move to node w-4, whose taint gpu=:NoSchedule it does not tolerate"
+            "wave 1: pod shop/web-1 cannot move to node w-4, which has the untolerated taint gpu=:NoSchedule"
         ),
-        (.rounds(claimed: 1, needed: 2, wave: 4), "wave 4: the wave specifies 1 round, but one of its nodes needs 2"),
+        (
+            .rounds(claimed: 1, needed: 2, wave: 4),
+            "wave 4: the wave allows 1 round of pod evictions, but draining one of its nodes takes 2; plan again"
+        ),
         (
             .wave(.severalZones(["", "a"]), wave: 4),
-            "wave 4: nodes from several zones (none, a), but the policy allows one at a time"
+            "wave 4: the wave spans several zones (none, a), but the policy allows only one zone at a time"
         ),
         (
             toW4(.antiAffinity(to: db, in: zone)),
-            "wave 1: pod shop/web-1 cannot move to node w-4, where its anti-affinity conflicts with pod shop/db-1 in zone=b"
+            "wave 1: pod shop/web-1 cannot move to node w-4, because that would violate its anti-affinity to pod shop/db-1 in zone=b"
         ),
         (
             toW4(.existingAntiAffinity(of: db, in: zone)),
-            "wave 1: pod shop/web-1 cannot move to node w-4, as the anti-affinity of pod shop/db-1 keeps it out of zone=b"
+            "wave 1: pod shop/web-1 cannot move to node w-4, because the anti-affinity of pod shop/db-1 excludes it from zone=b"
         ),
         (
             toW4(.affinity(in: zone)),
-            "wave 1: pod shop/web-1 cannot move to node w-4, as no pod matching its affinity is in zone=b yet"
+            "wave 1: pod shop/web-1 cannot move to node w-4, because no pod matching its pod affinity runs in zone=b yet"
         ),
         (
             toW4(.spread(in: zone, pods: 1, minCount: 0, maxSkew: 1)),
-            "wave 1: pod shop/web-1 cannot move to node w-4, as zone=b would have 1 pod in its topology spread and the emptiest "
-                + "domain 0, a skew above 1"
+            "wave 1: pod shop/web-1 cannot move to node w-4, because zone=b would have 1 pod and the emptiest topology "
+                + "domain only 0, which violates maxSkew 1"
         ),
         (
             toW4(VerifierVolumeTests.attached("w-3", by: "db-1")),
-            "wave 1: pod shop/web-1 cannot move to node w-4, as the volume of its PVC shop/data is attached to node w-3 "
+            "wave 1: pod shop/web-1 cannot move to node w-4, because the volume of PVC shop/data is attached to node w-3 "
                 + "for pod shop/db-1"
         ),
         (
@@ -105,15 +108,15 @@ struct PlanViolationTextTests {
         ),
         (
             .wave(.tooManyInPool(pool, 2, limit: 1), wave: 3),
-            "wave 3: 2 nodes in pool pool=gpu,tier in (a, b),!spot unavailable at once, but the policy allows 1"
+            "wave 3: 2 nodes in pool pool=gpu,tier in (a, b),!spot would be unavailable at once, but the policy allows 1"
         ),
         (
             .node("w-2", .belowTargetVersion(at: v(35), wanted: AllRulesPlan.wanted), wave: 9),
-            "wave 9: node w-2 is left at v1.35, but the plan targets v1.36.2"
+            "wave 9: node w-2 would remain at v1.35, but the plan targets v1.36.2"
         ),
         (
             .controlPlane(.leaderFirst("cp-1", before: "cp-2"), wave: 1),
-            "wave 1: control-plane node cp-1 is the leader, but comes before cp-2"
+            "wave 1: control-plane node cp-1 is the leader, so it must come after cp-2"
         ),
     ])
     func `a violation is described in one clear line`(violation: PlanViolation, text: String) {

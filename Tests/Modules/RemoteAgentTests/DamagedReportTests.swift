@@ -77,7 +77,7 @@ struct DamagedReportTests {
                     now: Self.now
                 )
                 let decision = try await delivery.deliverNextStage(statuses, isDryRun: false, postponements: [:])
-                #expect(decision.hold == "an order paused it")
+                #expect(decision.hold == "the `pause` order is still in effect")
                 try FileManager.default.removeItem(atPath: many + "/orders")
             }
         }

@@ -35,19 +35,22 @@ struct OrderSignatureTests {
     @Test func `a hint explains that signers who match one pattern count as one person`() {
         #expect(
             WorkOrderSignatures.patternSignerHint(about: ["*@vendor.example"]).description.contains(
-                "*@vendor.example counts as one person"
+                "everyone who matches the pattern `*@vendor.example` counts as a single signer"
             )
         )
         #expect(WorkOrderSignatures.patternSignerHint(about: ["kim@vendor.example"]).isEmpty)
     }
 
     @Test(arguments: [
-        ("ssh-ed25519 AAAAC3 kim@desk", "has only a public key: put the signer's name before it"),
+        (
+            "ssh-ed25519 AAAAC3 kim@desk",
+            "was ignored because it has no signer name. Add the name before the public key"
+        ),
         (
             "kim namespaces=\u{201C}order@evenkeel\u{201D} ssh-ed25519 AAAAC3",
-            "has curly quotes: replace them with \""
+            "was ignored because it contains curly quotes. Replace them with straight quotes (\")"
         ),
-        ("kim", "has no public key: write it as `NAME ssh-ed25519 AAAA…`"),
+        ("kim", "was ignored because it has no public key. Write that line as `NAME ssh-ed25519 AAAA…`"),
     ])
     func `a line of the signers that has no effect is named`(line: String, problem: String) {
         let good = "# signers\n\nlee ssh-ed25519 AAAAC3 Lee\u{2019}s key\n"

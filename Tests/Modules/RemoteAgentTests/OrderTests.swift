@@ -25,10 +25,10 @@ struct OrderTests {
             (Self.order(serial: 3), Self.site(), "was already used"),
             (Self.order(cluster: "c2"), Self.site(), "is for cluster c2, but this cluster is c1"),
             (Self.order(), Self.site(Self.end), "expired at"),
-            (Self.order(notBefore: Self.now + .seconds(9)), Self.site(), "is not valid before"),
+            (Self.order(notBefore: Self.now + .seconds(9)), Self.site(), "is not valid until"),
             (
                 Self.order(), Self.site(latest: Self.now + .seconds(3600)),
-                "correct the clock or, if the time is now right"
+                "correct the clock or, if it is already correct"
             ),
         ]
         for (order, site, reason) in refused {
@@ -89,10 +89,13 @@ struct OrderTests {
 
     @Test func `a standing order shows its validity, and is read in every version`() throws {
         var (order, _) = try Self.signed(5, .maintain)
-        #expect(order.validityText == "valid until it is revoked, if the site accepts it before \(Self.end)")
+        #expect(
+            order.validityText
+                == "valid until it is revoked, provided that the site accepts the order before \(Self.end)"
+        )
         let until = Self.now + .seconds(30)
         order.setExpiry(at: until)
-        #expect(order.validityText == "valid until \(until), if the site accepts it before \(until)")
+        #expect(order.validityText == "valid until \(until), provided that the site accepts the order before \(until)")
         #expect(order.apiVersion == "evenkeel/v4")
         for version in 1...4 {
             order.apiVersion = "evenkeel/v\(version)"

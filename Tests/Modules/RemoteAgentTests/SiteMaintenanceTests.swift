@@ -66,36 +66,42 @@ struct SiteMaintenanceTests {
     private static let notice = PendingHookNotification(event: "blocked", at: now, text: "w-7")
 
     private static let cases: [(report: RemoteSiteReport, state: String, line: String)] = [
-        (report(), "good", "x1: last window: done; last success: \(lastWeek)"),
-        (report([(.failed, 0), (.nothingNeeded, 0)]), "good", "last window: nothing needed"),
-        (report([(.skipped, 0)]), "good", "last window: skipped"),
-        (report([(.failed, 0)]) { $0.lastSuccess = [:] }, "attention", "failed; last success: never; reason: w-7"),
-        (report([(.partlyDone, 3)]), "attention", "last window: partly done"),
-        (stopped(by: .window, report([(.partlyDone, 0)])), "waiting", "r1 is waiting for its next window"),
+        (report(), "good", "scheduled maintenance x1 (last result: done; last success: \(lastWeek))"),
+        (report([(.failed, 0), (.nothingNeeded, 0)]), "good", "last result: nothing needed"),
+        (report([(.skipped, 0)]), "good", "last result: skipped"),
+        (report([(.failed, 0)]) { $0.lastSuccess = [:] }, "attention", "failed; last success: never); reason: w-7"),
+        (report([(.partlyDone, 3)]), "attention", "last result: partly done"),
+        (stopped(by: .window, report([(.partlyDone, 0)])), "waiting", "r1 will resume in the next maintenance window"),
         (stopped(by: .window, report([(.partlyDone, 0), (.partlyDone, 0)])), "attention", "reason: w-7"),
-        (stopped(by: .window, report(), of: nil), "attention", "r1 needs attention"),
-        (stopped(by: .service, report()), "waiting", "r1 is waiting for the agent"),
-        (stopped(by: .person, report()), "attention", "r1 needs attention"),
-        (stopped(by: nil, report(), of: nil), "attention", "r1 needs attention"),
-        (open(isPaused: false), "attention", "x1: its window is open, but w-7"),
-        (open(isPaused: true), "waiting", "x1: its window is open, but w-7"),
-        (report { $0.notices = [notice, notice] }, "attention", "pending hook notifications: 2"),
-        (changed { $0.maintenance?.failure = "w-7" }, "attention", "its maintenance cannot start: w-7"),
+        (stopped(by: .window, report(), of: nil), "attention", "r1 is paused (no reason was reported)"),
+        (stopped(by: .service, report()), "waiting", "r1 will be resumed by the agent"),
+        (stopped(by: .person, report()), "attention", "r1 is paused (no reason was reported)"),
+        (stopped(by: nil, report(), of: nil), "attention", "r1 is paused (no reason was reported)"),
+        (open(isPaused: false), "attention", "x1 cannot proceed, although its maintenance window is open. Reason: w-7"),
+        (open(isPaused: true), "waiting", "x1 cannot proceed, although its maintenance window is open. Reason: w-7"),
+        (
+            report { $0.notices = [notice, notice] }, "attention",
+            "the agent has undelivered hook notifications (2 pending)"
+        ),
+        (changed { $0.maintenance?.failure = "w-7" }, "attention", "scheduled maintenance cannot start: w-7"),
         (changed { $0.clusterError = "w-7" }, "attention", "the agent cannot reach the cluster: w-7"),
         (changed { $0.certificateExpiry = now + .seconds(29 * 86_400) }, "attention", "certificate expires in 29 days"),
-        (changed { $0.certificateExpiry = now + .seconds(-60) }, "attention", "its client certificate has expired"),
+        (
+            changed { $0.certificateExpiry = now + .seconds(-60) }, "attention",
+            "client certificate has expired and must be renewed"
+        ),
         (
             changed { $0.certificateExpiry = now + .seconds(30 * 86_400) }, "good",
-            "it is maintained under standing order 3"
+            "standing order 3 is in effect"
         ),
-        (changed { $0.standingOrderExpiry = lastWeek }, "good", "its standing order 3 expired at \(lastWeek)"),
+        (changed { $0.standingOrderExpiry = lastWeek }, "good", "standing order 3 expired at \(lastWeek)"),
         (
             changed { $0.standingOrderExpiry = now + .seconds(1) }, "good",
-            "under standing order 3 until \(now + .seconds(1))"
+            "standing order 3 is in effect until \(now + .seconds(1))"
         ),
         (
             changed { $0.revocation = .init(standingOrderSerial: 1, revokeOrderSerial: 2) }, "good",
-            "its standing order 1 was revoked by order 2"
+            "standing order 1 was revoked by order 2"
         ),
     ]
 

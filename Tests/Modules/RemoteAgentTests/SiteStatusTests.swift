@@ -71,7 +71,8 @@ struct SiteStatusTests {
         let reports = [Self.report("fast", 1, ago: 60, serial: 3), Self.report("fast", 2, ago: -600, serial: 4)]
         let status = try #require(RemoteSiteStatus(reports, now: Self.now))
         #expect(
-            status.serial == 4 && status.problems == ["the site's clock is ahead by at least 10 min: correct the clock"]
+            status.serial == 4
+                && status.problems == ["the site's clock is ahead by at least 10 min; synchronize it with NTP"]
         )
     }
 

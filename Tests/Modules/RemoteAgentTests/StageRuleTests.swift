@@ -63,7 +63,10 @@ struct StageRuleTests {
         try world.pass(hours: 10)
         #expect(world.startCounts == [1, untested == .allow ? 1 : 0])
         let site = try #require(world.desk.decision).sites[1]
-        #expect(site.reasons.first == "no earlier site has tested \("tool 2") on this kind of node: \("worker")")
+        #expect(
+            site.reasons.first
+                == "the update to \("tool 2") has not been tested on this node type (\("worker")) at any earlier site"
+        )
         #expect(site.needsPerson == (untested == .hold))
     }
 
@@ -167,11 +170,15 @@ struct StageRuleTests {
         try world.send(.resume, reaching: [])
         for index in world.sites.indices { world.sites[index].isWindowOpen = true }
         try world.pass(hours: 3)
-        #expect(world.startCounts == [0, 0] && world.desk.decision?.hold == "an order paused it")
+        #expect(world.startCounts == [0, 0] && world.desk.decision?.hold == "the `pause` order is still in effect")
         try world.send(.resume, reaching: [1])
         try world.pass(hours: 3)
         #expect(world.startCounts == [0, 1])
-        #expect(world.desk.decision?.sites[0].reasons.last?.description.hasSuffix("confirmed the `resume`") == true)
+        #expect(
+            world.desk.decision?.sites[0].reasons.last?.description.hasSuffix(
+                "a `resume` order was sent, but the site has not confirmed it yet"
+            ) == true
+        )
     }
 
     @Test func `the dry run of a newer order cancels the one that waits for its window`() throws {

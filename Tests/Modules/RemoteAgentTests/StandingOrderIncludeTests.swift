@@ -15,7 +15,7 @@ struct StandingOrderIncludeTests {
             let error = #expect(throws: WorkOrderRejectedError.self) {
                 try order.writePlaybooks(to: folder + "/standing")
             }
-            #expect(error?.description.contains("not found next to the playbook") == true)
+            #expect(error?.description.contains("was not found in the playbook's directory") == true)
         }
     }
 }

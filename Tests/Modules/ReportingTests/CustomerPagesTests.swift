@@ -87,10 +87,12 @@ struct CustomerPagesTests {
         let text = format.customerPart(of: MonthFixture.report)
         let parts = [
             "Availability report, October 2026", "The target was missed for data/postgres. No data for",
-            "After exclusions, the target was met for shop/*, payments/*.", "average of 3 workloads",
+            "The target was met for shop/*, payments/*, not counting outages excluded under the contract.",
+            "average of 3 workloads",
             "lowest of 2 workloads",
-            "Below target before exclusions in shop/*: shop/web", "Power cut in the customer's rack",
-            "observed: Node down: worker-3", "Repeated crashes", "Cause not known", "Upgrade to v1.36.2",
+            "Workloads that missed the target for shop/* when excluded downtime is also counted: shop/web",
+            "Power cut in the customer's rack",
+            "observed: Node down: worker-3", "Repeated crashes", "Unknown cause", "Upgrade to v1.36.2",
         ]
         for part in parts { #expect(text.contains(part), "\(part)") }
     }
@@ -111,7 +113,11 @@ struct CustomerPagesTests {
             objectives: MonthFixture.objectives
         )
         let text = format.customerPart(of: report)
-        #expect(text.contains("shop/* met the target on average, but not for shop/web") && !text.contains("exclusions"))
+        #expect(
+            text.contains("shop/* met the target on average, but shop/web") && text.contains(" did not.")
+                && !text.contains("exclusions") && !text.contains("not counting outages excluded")
+                && !text.contains("when excluded downtime")
+        )
     }
 
     @Test(arguments: Format.allCases) func `a day with a minute of data shows no success`(format: Format) {
@@ -121,7 +127,7 @@ struct CustomerPagesTests {
         let report = AvailabilityReport(watch: watch, probes: [api], objectives: [PeriodFixture.objective])
         for text in [format.text(of: report), report.table] {
             #expect(text.contains("Not enough data to evaluate shop/*"))
-            for success in ["100 %", "✓", "Nothing was down", "no incident", "No incident", "stayed healthy"] {
+            for success in ["100 %", "✓", "No workload was down", "no incident", "No incident", "stayed healthy"] {
                 #expect(!text.contains(success), "\(success)")
             }
         }
@@ -134,7 +140,7 @@ struct CustomerPagesTests {
         let report = AvailabilityReport(watch: watch, probes: [], on: .seconds(0, 60), objectives: [objective])
         for text in [format.text(of: report), report.table] {
             #expect(text.contains("Not enough data to evaluate shop/*"))
-            #expect(text.contains("A result for shop/* requires data from "))
+            #expect(text.contains("The SLO window for shop/* starts on "))
         }
     }
 

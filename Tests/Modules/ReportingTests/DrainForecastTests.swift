@@ -14,7 +14,11 @@ struct DrainForecastTests {
     }
 
     static let cases = [
-        EvictionReasonCase(testDescription: "room", allowed: 1, reason: "within PDB db/pg, which allows 1 now"),
+        EvictionReasonCase(
+            testDescription: "room",
+            allowed: 1,
+            reason: "PDB db/pg permits the eviction (disruptions allowed: 1)"
+        ),
         EvictionReasonCase(
             testDescription: "an operator's budget",
             managingOperator: DisruptionBudget.ManagingOperator(
@@ -26,11 +30,11 @@ struct DrainForecastTests {
         EvictionReasonCase(
             testDescription: "a broken pod",
             isReady: false,
-            reason: "is not ready, so PDB db/pg allows pod eviction"
+            reason: "PDB db/pg allows the eviction, because the pod is not Ready"
         ),
         EvictionReasonCase(
             testDescription: "a budget that is yet to be counted",
-            reason: "once PDB db/pg allows it"
+            reason: "must wait until PDB db/pg allows the eviction"
         ),
     ]
 
@@ -47,7 +51,7 @@ struct DrainForecastTests {
         )
         let text = Self.text([pod], [budget], movingTo: ["w-2"])
         #expect(text.contains(example.reason), "\(text)")
-        #expect(!text.contains("allows 0"), "\(text)")
+        #expect(!text.contains("allowed: 0"), "\(text)")
     }
 
     /// - Parameter targetNodes: The target nodes of the first pods on w-1. Each move takes one round.

@@ -123,7 +123,7 @@ struct EvidenceTests {
         #expect(report.evidence?.first?.incidents?.map(\.description) == ["changes were undone"])
         report.evidence = nil
         let page = Document(report, language: .en, hasAppendix: false).markdown
-        #expect(page.contains("failed on a") && page.contains("changes undone on a"))
+        #expect(page.contains("failed on a") && page.contains("rolled back on a"))
     }
 
     @Test(

@@ -21,19 +21,24 @@ struct KoreanMessageTests {
     private static let englishCalls: Set = ["UserError", "notice", "noteOnce", "log", "retry", "takenOver"]
     /// Names, search words, and parts of English notices.
     private static let otherTexts: Set = [
-        "gone with its machine", "undo of …", "health of the data", "a signal", "step …", "exit 1", "missed …",
-        "kubectl -n …", "the remaining nodes get the new version",
-        "… has changed since this run uploaded it to other nodes: …",
-        "nodes get the new version unless their upload already finished, as on …; copy the file to those nodes manually and resume, "
-            + "or end this run with `…` and plan again",
+        "the machine was replaced, which discarded the playbook's changes", "undo of …", "health of the data",
+        "a signal",
+        "step …", "exit 1",
+        "missed …",
+        "kubectl -n …", "the remaining nodes will get the new version",
+        "… changed during the run; …",
+        "the remaining nodes will get the new version, but … received the old one. Copy the new version there and resume, "
+            + "or run `…` and plan again",
         "firewall rule", " (removed)", "… more of this kind", "service …", "… (was …)",
         "… (was …, now …)",
-        "allocatable … (was …, now …)", "the condition …=False", "eligibility for …, because of … …",
-        "… was uncordoned before its maintenance finished; draining the node again first",
-        "…: … landed on the node after the drain; draining the node again first",
+        "allocatable … (was …, now …)", "its healthy status (the node now reports …)",
+        "the ability to run …, because the node's … `…` changed",
+        "… was uncordoned before its maintenance finished; draining it again before the next step",
+        "…: found … on the node after the drain; draining again before the next step",
         "e: ", "could not", "no such", "not found", "no space", "timed out", ", as before", " but …", " with kubelet …",
-        "… has", "… and … more have", ", for up to …", "…: waiting until … finished…", "…: the window ended, …: …",
-        "the boot ID shows that the machine at … is not ……: fix the address of … in the config or in ~/.ssh/config",
+        "… has", "… and … more have", ", for up to …", "…: waiting until … finished…",
+        "…: maintenance window ended (…): …",
+        "according to its boot ID, the machine at … is not ……; fix the address of … in the config or in ~/.ssh/config",
     ]
 
     private static let tables = [.run, .finding, .page, .report].map { TranslationCatalog.korean[$0] }
@@ -99,7 +104,7 @@ struct KoreanMessageTests {
 
     /// The code puts a word into these IDs.
     private static let computedPrefixes = [
-        "verdict ", "1 unready ", "NotReady during their", "NotReady outside their", "… …: … of ",
+        "verdict ", "1 unready ", "nodes NotReady during", "nodes NotReady outside", "… …: … of ",
     ]
 
     @Test func `a catalog may wrap its strings, as the tools of translators do`() {
@@ -126,7 +131,11 @@ struct KoreanMessageTests {
 
     @Test func `a stored message is translated by its ID, whatever its values look like`() throws {
         let name = "$2”: exit status 9"
-        let result = PlaybookStepResult(name: name, outcome: .failed, failure: "reboot: exit status \(3)")
+        let result = PlaybookStepResult(
+            name: name,
+            outcome: .failed,
+            failure: "the reboot command failed with exit status \(3)"
+        )
         let event = RunEvent.halted(reason: result.failureMessage)
         let data = try JSONEncoder().encode(WithStoredMessages(event))
         guard
@@ -137,7 +146,10 @@ struct KoreanMessageTests {
         }
         #expect(ReportLanguage.ko.text(reason) == "단계 “\(name)”: 재부팅: 종료 코드 3")
         let json = try #require(try JSONSerialization.jsonObject(with: data) as? [String: Any])
-        #expect((json["halted"] as? [String: String])?["reason"] == "step “\(name)”: reboot: exit status 3")
+        #expect(
+            (json["halted"] as? [String: String])?["reason"]
+                == "step “\(name)”: the reboot command failed with exit status 3"
+        )
         #expect(try JSONDecoder().decode(RunEvent.self, from: data) == event, "as an earlier release reads it")
     }
 

@@ -12,14 +12,14 @@ struct NotReadyReportTests {
         journal.workload(.web, of: 2, [0: 2, 21: 0, 33: 2])
         let period = try #require(journal.report().nodesNotReady.first)
         #expect(period.node == "w-9" && period.seconds == 11 && period.message == "no status" && period.to != nil)
-        #expect(journal.text().contains("NotReady outside their maintenance: w-9 (11 s)"))
+        #expect(journal.text().contains("nodes NotReady outside maintenance: w-9 (11 s)"))
         #expect(journal.text(width: 200).contains("Node down: w-9"))
     }
 
     @Test func `a node that is still NotReady counts up to the end of the run`() {
         let journal = TestJournal([20: .nodeNotReady(node: "w-1", message: nil, inMaintenance: true), 50: .halt])
         #expect(journal.report().nodesNotReady.map(\.seconds) == [30])
-        #expect(journal.text().contains("NotReady during their maintenance: w-1 (\u{2265} 30 s)"))
+        #expect(journal.text().contains("nodes NotReady during maintenance: w-1 (\u{2265} 30 s)"))
     }
 
     @Test func `a node on which no pod has started is named until one has`() {
@@ -28,14 +28,18 @@ struct NotReadyReportTests {
         ])
         journal.add([4: .verification, 5: .uncordon])
         #expect(journal.report().nodesUnproven == ["w-1"])
-        #expect(journal.text().contains("nodes not verified, because no pod has started on them: w-1"))
+        #expect(
+            journal.text().replacing("\n", with: " ").contains(
+                "could not confirm that these nodes can run pods, because no pod has started on them since maintenance: w-1"
+            )
+        )
         journal.add([6: .podStarted(node: "w-1", pod: nil)])
         #expect(journal.report().nodesUnproven.isEmpty)
     }
 
     @Test func `a node that was drained and has got no step counts as not begun`() {
         let journal = TestJournal([0: .admission, 1: .cordon, 2: .drain, 3: .uncordon, 4: .halt])
-        #expect(journal.text().contains("1 node not begun"))
+        #expect(journal.text().contains("1 node not started"))
     }
 
     @Test func `the time of checks that fail counts as verify`() {

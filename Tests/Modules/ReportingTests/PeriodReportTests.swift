@@ -122,8 +122,8 @@ struct PeriodReportTests {
         let watch = RecordedClusterHealth([.web: .steps((-50_000, 3, 3), (0, 0, 3))]).seen(in: .seconds(-43_200, 60))
         let report = AvailabilityReport(watch: watch)
         #expect(report.totals.secondsDown == 60 && report.totals.mttr == nil)
-        #expect(report.table.contains("\nstill down when last seen: shop/web\n"))
-        #expect(!report.table.contains(", MTTR") && report.page().contains("still down when last seen"))
+        #expect(report.table.contains("\nstill down at the last observation: shop/web\n"))
+        #expect(!report.table.contains(", MTTR") && report.page().contains("still down at the last observation"))
     }
 
     @Test func `a workload that changes too often for a chart is drawn coarser, and to the end`() throws {
@@ -138,8 +138,8 @@ struct PeriodReportTests {
         #expect(steps.last?.healthy == 1 && steps.last?.at == TestJournal.at(30_000).description)
         #expect(steps.last?.isIntermittent == nil)
         let page = report.page()
-        #expect(page.contains("<title>At times down</title>") && !page.contains("<title>Down</title>"))
-        #expect(page.contains("Pale areas have too many changes to draw"))
+        #expect(page.contains("<title>Intermittently down</title>") && !page.contains("<title>Down</title>"))
+        #expect(page.contains("In shaded areas, the status changed too often to show in detail"))
         #expect(report.page(in: .ko).contains("<title>일부 시간 중단</title>"))
     }
 
@@ -149,7 +149,7 @@ struct PeriodReportTests {
     /// `isDisrupted` is true.
     @Test(arguments: [
         (true, "1 other workload", "All other workloads stayed healthy, according to health checks."),
-        (false, "2 workloads", "No workloads were down or below their PDB."),
+        (false, "2 workloads", "No workload was seen to be down or to have fewer healthy pods than its PDB requires."),
     ])
     func `workloads without data are not among those that stayed healthy`(
         isDisrupted: Bool,
@@ -162,7 +162,7 @@ struct PeriodReportTests {
         let cart: [(Double, Int, Int)] = isDisrupted ? [(-50_000, 1, 1), (0, 0, 1), (9, 1, 1)] : [(-50_000, 1, 1)]
         watch.workloads[.deployment("cart")] = .steps(cart)
         let report = AvailabilityReport(watch: watch, probes: [])
-        #expect(report.table.contains("\n\(count) stayed healthy; no data on 1 workload\n"))
+        #expect(report.table.contains("\n\(count) stayed healthy; no data for 1 workload\n"))
         #expect(report.page().contains(message))
         #expect(report.page().contains("Workloads without data: <span translate=\"no\">1<"))
     }
@@ -180,7 +180,7 @@ struct PeriodReportTests {
         var watch = RecordedClusterHealth([:])
         (watch.budgets, watch.workloadsByPDB) = ([.web: .steps((-50_000, 2, 2))], [.web: [.agent]])
         let text = AvailabilityReport(watch: watch, probes: []).table
-        #expect(text.contains("\n1 workload stayed healthy\n") && !text.contains("no data on"), "\(text)")
+        #expect(text.contains("\n1 workload stayed healthy\n") && !text.contains("no data for"), "\(text)")
     }
 }
 

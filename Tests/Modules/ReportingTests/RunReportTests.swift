@@ -57,7 +57,7 @@ struct RunReportTests {
         #expect(report.before.workloads == ["shop/db"])
         #expect(report.before.secondsDown == 100 && report.totals.secondsDown == 104)
         let lines = journal.text(now: 200, width: 120).split(separator: "\n")
-        #expect(lines[0].hasSuffix(" down for 4 s"), "\(lines)")
+        #expect(lines[0].hasSuffix("; workload downtime was 4 s"), "\(lines)")
         #expect(lines.contains { $0.contains("1 workload was down before the work began") })
     }
 
@@ -78,7 +78,8 @@ struct RunReportTests {
         ]
         #expect(journal.report(now: 100).leftOut.map(\.node) == ["w-3", "w-2"])
         let text = journal.text(now: 100, width: 200)
-        let line = "skipped: w-3 (x is bare); w-2 (has since been cordoned by someone else, and is left as is)"
+        let line =
+            "skipped: w-3 (x is bare); w-2 (was cordoned by someone else after the plan was created, so Evenkeel left it unchanged)"
         #expect(text.hasPrefix("Maintenance finished: 1 of 3 nodes done") && text.contains(line), "\(text)")
     }
 

@@ -93,13 +93,13 @@ struct TaskReportTests {
         var run = Self.journal([20: .taskStarted(task: Self.etcd), 60: .taskFinished(task: Self.etcd), 90: .finished])
         run.workload(.web, of: 2, [0: 2, 30: 0, 40: 2])
         #expect(run.report().before.secondsDown == 0)
-        #expect(run.text(width: 200).contains("workloads were down for 10 s"))
+        #expect(run.text(width: 200).contains("workload downtime was 10 s"))
     }
 
     @Test func `a resumed task counts its attempts, and not the time of the halt`() throws {
         var run = Self.failedMachine
         #expect(run.report().tasks?.map(\.state) == [.failed, .waiting])
-        #expect(run.text().contains("not done: etcd-1 (v1.36.2); 1 node not begun"))
+        #expect(run.text().contains("not done: etcd-1 (v1.36.2); 1 node not started"))
         run.add([500: .resumed, 510: Self.step(of: Self.etcd), 512: .taskFinished(task: Self.etcd)])
         let task = try #require(run.report().tasks?.first)
         #expect(task.state == .done && task.reason == nil && task.seconds == 32.5)

@@ -32,7 +32,7 @@ struct WorkloadReportTests {
     @Test func `an outage that has not ended counts up to the run's end, and is named`() throws {
         let story = journal([20: .halt], web: [0: 0])
         #expect(try web(story).secondsDown == 20 && web(story).stillDown && story.report().mttr == nil)
-        #expect(story.text().contains("\nstill down when last seen: shop/web\n"))
+        #expect(story.text().contains("\nstill down at the last observation: shop/web\n"))
     }
 
     @Test func `workloads are sorted by impact, then by name`() {
@@ -110,7 +110,7 @@ struct WorkloadReportTests {
         story.workload(.database, of: 1, [55: 1])
         #expect(try web(story).secondsUnobserved == 52)
         #expect(story.report().workload(.database)?.secondsUnobserved == 0, "it is new")
-        #expect(story.text().contains("2 workloads stayed healthy; no data for up to 52 s\n"))
+        #expect(story.text().contains("2 workloads stayed healthy; data is missing for up to 52 s per workload\n"))
         #expect(
             AvailabilityReport([story], probes: [], on: .seconds(0, 60), now: 100).workload(.web)?.figures
                 .secondsUnobserved == 52

@@ -102,7 +102,7 @@ struct EarlyStartTests {
         machine.observe()
         #expect(machine.record(.maintained()).contains(.record(.recovered(node: "a"))))
         #expect(machine.record(.recovered(node: "a")).isEmpty)
-        let reason = "after wave 1, Deployment shop/web has only 1 of 2 pods healthy"
+        let reason = "after wave 1, Deployment shop/web has too few healthy pods (1 of 2)"
         #expect(machine.observe(after: .seconds(901)) == [.halt(reason)])
     }
 

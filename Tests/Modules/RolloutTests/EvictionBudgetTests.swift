@@ -127,8 +127,8 @@ struct EvictionBudgetTests {
         machine.observe()
         machine.record(.cordoned(node: "a"), .refused("db-0", until: machine.now + .seconds(3600)))
         let reason =
-            "not drained within 30 min: shop/db-0 is still on the node, because CloudNativePG has not released the pod from PDB shop/db; "
-            + "another pod must take over, for example via `switchOver`"
+            "the drain timed out after 30 min; shop/db-0 is still on the node, because CloudNativePG has not yet relaxed PDB shop/db. "
+            + "Promote another replica to primary, or set `switchOver` in the config file to do so automatically"
         #expect(machine.observe(after: .seconds(1801)) == [.record(.failed(.draining, reason))])
     }
 

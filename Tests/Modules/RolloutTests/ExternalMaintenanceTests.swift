@@ -12,7 +12,10 @@ struct ExternalMaintenanceTests {
         machine.record(.replanned(reason: "a is cordoned", waves: ["b", "a"].map { .init(rounds: 1, nodes: [$0]) }))
         machine.admit(1)
         machine.record(.emptied("b") + [.verified(node: "b"), .uncordoned(node: "b")])
-        let skip = RunEvent.skipped(node: "a", reason: "has since been cordoned by someone else, and is left as is")
+        let skip = RunEvent.skipped(
+            node: "a",
+            reason: "was cordoned by someone else after the plan was created, so Evenkeel left it unchanged"
+        )
         #expect(machine.record(.waveFinished(wave: 1)) == [.record(skip)])
         #expect(machine.record(skip) == [.record(.waveFinished(wave: 2))])
     }
@@ -46,7 +49,7 @@ struct ExternalMaintenanceTests {
     @Test func `a wave that cannot be proven lets the others go first`() {
         let (waves, reason, _) = unproven(StateMachineHarness([["a"], ["b"]], pods: .web(on: "b", "c")))
         #expect(waves.map(\.nodes) == [["b"], ["a"]])
-        #expect(reason.hasSuffix(", and now goes last: web is spent"), "\(reason)")
+        #expect(reason.hasSuffix(", and has been postponed until last: web is spent"), "\(reason)")
     }
 
     @Test func `an unproven worker wave is moved behind the other waves of the same version`() {

@@ -31,7 +31,7 @@ struct FirstNodeTests {
         var fresh = admitted()
         #expect(fresh.record(Self.cordons) == [.eviction(of: "p")])
         var machine = withStepOnA()
-        #expect(machine.run.waitDescription(of: "b")?.reason == "a goes first, to test the playbook")
+        #expect(machine.run.waitDescription(of: "b")?.reason == "testing the playbook on a first")
         #expect(machine.record(.patched(), .verified(node: "a")) == [.uncordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "a")) == [.eviction(of: "r", from: "b")])
     }
@@ -47,7 +47,7 @@ struct FirstNodeTests {
         #expect(machine.observe(after: .seconds(500)).isEmpty)
         #expect(machine.record(Self.returnOfA).contains(.eviction(of: "r", from: "b")))
         #expect(machine.observe(after: .seconds(99)).isEmpty)
-        let reason = "not drained within 1 min 40 s: shop/r is still on the node"
+        let reason = "the drain timed out after 1 min 40 s; shop/r is still on the node"
         let failure = RunEvent.nodeFailed(node: "b", phase: .draining, reason: "\(reason)")
         #expect(machine.observe(after: .seconds(2)) == [.record(failure)])
     }

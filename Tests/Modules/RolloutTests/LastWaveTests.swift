@@ -5,7 +5,7 @@ import Testing
 /// Tests a run that the user has limited to end after a given wave.
 struct LastWaveTests {
     private let waves = [["a"], ["b"], ["c"]]
-    private let reason = "wave 2 is done, and the run was set to stop there"
+    private let reason = "wave 2 is done; stopping as requested"
 
     @Test func `the run ends after that wave, and a resumed run continues with the next`() {
         var machine = StateMachineHarness(waves) { $0.lastWave = 2 }.begun(.maintained() + [.waveFinished(wave: 1)])

@@ -7,7 +7,7 @@ import Testing
 struct LostAPITests {
     private static let failure = RunEvent.failed(
         .verifying,
-        "the API server has been unreachable for 1 min 30 s after this node's step"
+        "the API server has been unreachable for 1 min 30 s since a playbook step ran on this node"
     )
 
     private func reported(controlPlane: [Int] = [0], hasUndo: Bool = true) -> StateMachineHarness {
@@ -47,7 +47,7 @@ struct LostAPITests {
         var machine = reported(controlPlane: controlPlane, hasUndo: hasUndo)
         #expect(machine.handle(.tick, after: .seconds(1000)).isEmpty)
         let reason = machine.run.waveWaitDescription()?.reason.description
-        #expect(reason == "the API server has been unreachable since the step on a")
+        #expect(reason == "the API server has been unreachable since a playbook step ran on a")
     }
 
     @Test func `no node is blamed if SSH fails too`() {

@@ -33,7 +33,11 @@ struct NodePreparationTests {
         var machine = machine()
         #expect(machine.record(.failed(.pending, "disk is full"), prepared("b")) == [.record(.waveFinished(wave: 1))])
         machine.record(.waveFinished(wave: 1))
-        #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: disk is full")])
+        #expect(
+            machine.play(wave: 2, on: "b") == [
+                .halt("no nodes are left to start, but a problem remains on a: disk is full")
+            ]
+        )
     }
 
     @Test func `the run halts if the node that must go first fails or is skipped`() {
@@ -41,7 +45,7 @@ struct NodePreparationTests {
         #expect(failing.record(prepared("b"), .failed(.pending, "disk is full")) == [.halt("a: disk is full")])
         let skip = RunEvent.skipped(node: "a", because: .cordoned(by: nil))
         let reason =
-            "a, which must finish before the other nodes, has since been cordoned by someone else, and is left as is"
+            "a must finish before the other nodes can start, but it was cordoned by someone else after the plan was created, so Evenkeel left it unchanged"
         #expect(skipping.record(prepared("a"), prepared("b"), skip) == [.halt(reason)])
     }
 

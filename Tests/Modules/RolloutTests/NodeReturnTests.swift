@@ -57,7 +57,7 @@ struct NodeReturnTests {
         let first = machine.observe(after: .seconds(3600)).first
         let reason =
             if case .record(.nodeFailed(_, _, let reason))? = first { "\(reason)" } else { "it is taken for back" }
-        #expect(reason.hasSuffix("DaemonSet kube-system/network has no Ready pod on the node"))
+        #expect(reason.hasSuffix("(DaemonSet kube-system/network has no Ready pod on the node)"))
     }
 
     @Test func `the failure names the kubelet's reason why the pod of a DaemonSet does not start`() {
@@ -84,7 +84,7 @@ struct NodeReturnTests {
     @Test(arguments: [1, 2]) func `a node that is lost after its return fails, and only once`(maxFailures: Int) {
         var machine = StateMachineHarness([["a", "b"]]) { $0.maxFailures = maxFailures }.begun(.maintained("a"))
         machine.nodes[0].ready = false
-        let reason = "returned to service, but has been NotReady for 1 min"
+        let reason = "the node returned to service, but has been NotReady for 1 min"
         let failure = RunEvent.failed(.returned, reason)
         machine.observe()
         #expect(machine.run.waveWaitDescription()?.reason == "a returned to service, but is now NotReady")
@@ -103,7 +103,7 @@ struct NodeReturnTests {
         heard.nodes[0].bootID = "new"
         #expect(heard.observe(after: .seconds(30)).contains(verified))
         #expect(!silent.observe(after: .seconds(30)).contains(verified))
-        let reason = "its kubelet has not reported since the reboot, 10 min ago"
+        let reason = "the kubelet has not reported its status since the reboot 10 min ago"
         #expect(silent.observe(after: .seconds(600)).contains(.record(.failed(.verifying, reason))))
     }
 }

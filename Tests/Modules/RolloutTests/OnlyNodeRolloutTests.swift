@@ -40,7 +40,7 @@ struct OnlyNodeRolloutTests {
         #expect(machine.record(.verified(node: "a"), .uncordoned(node: "a")).isEmpty)
         #expect(
             machine.run.waveWaitDescription()?.reason
-                == "DaemonSet kube-system/logs has only 0 of 1 pods healthy"
+                == "DaemonSet kube-system/logs has too few healthy pods (0 of 1)"
         )
         machine.pods[0].ready = true
         #expect(machine.observe() == [.record(.waveFinished(wave: 1))])

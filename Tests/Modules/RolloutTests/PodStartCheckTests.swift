@@ -69,7 +69,7 @@ struct PodStartCheckTests {
         var machine = maintained()
         machine.observe()
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no bridge plugin")))
-        let reason = "no pod has started on the node 10 min after its steps: no bridge plugin"
+        let reason = "no pod has started on the node in the 10 min since maintenance ended: no bridge plugin"
         #expect(machine.observe(after: .seconds(1)) == [.runProbePod(node: "a")])
         #expect(machine.observe(after: .seconds(600)) == [.record(.failed(.verifying, reason))])
         #expect(machine.record(.failed(.verifying, reason)).isEmpty)
@@ -93,7 +93,7 @@ struct PodStartCheckTests {
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.loss, "no DNS")))
         machine.observe(after: .seconds(31))
         let wait = machine.run.waveWaitDescription()
-        #expect(wait?.reason == "a must pass its connectivity checks first")
+        #expect(wait?.reason == "waiting for a to pass its connectivity checks")
         #expect(wait?.until != nil && wait?.until == machine.run.waitDescription(of: "a")?.until)
     }
 
@@ -102,11 +102,11 @@ struct PodStartCheckTests {
         machine.observe()
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no network")))
         machine.observe(after: .seconds(29))
-        #expect(machine.run.waitDescription(of: "a")?.reason == "no pod has started there yet")
+        #expect(machine.run.waitDescription(of: "a")?.reason == "no pod has started on the node yet")
         machine.observe(after: .seconds(1))
         #expect(
             machine.run.waitDescription(of: "a")?.reason.description
-                == "no pod has started there yet: no network"
+                == "no pod has started on the node yet: no network"
         )
     }
 
@@ -117,7 +117,7 @@ struct PodStartCheckTests {
         machine.handle(.attemptFailed(.runProbePod(node: "a"), FailedAttempt(.pending, "no bridge plugin")))
         machine.handle(.noEarlyStart)
         #expect(machine.observe(after: .seconds(31)).earlyStartCandidates.isEmpty)
-        #expect(machine.run.waveWaitDescription()?.reason == "a must start a pod first")
+        #expect(machine.run.waveWaitDescription()?.reason == "waiting for a pod to start on a")
     }
 
     @Test func `an abort uncordons a maintained node only after its probe pod has started`() {
@@ -180,7 +180,7 @@ struct PodStartCheckTests {
     @Test func `the next node gets its step only when the first pod has its network`() {
         var machine = withHangingPod()
         #expect(machine.observe().isEmpty)
-        #expect(machine.run.waitDescription(of: "b")?.reason == "shop/new must start on a first")
+        #expect(machine.run.waitDescription(of: "b")?.reason == "waiting for shop/new to start on a")
         machine.pods[0].isPendingWithAddress = true
         let started = RunEvent.podStarted(node: "a", pod: .shop("new"))
         #expect(machine.observe() == [.record(started)])
@@ -205,7 +205,7 @@ struct PodStartCheckTests {
         machine.nodes[0].taints = []
         machine.pods = [machine.pods[0], Self.hanging]
         #expect(machine.observe(after: .seconds(1)).isEmpty)
-        #expect(machine.run.waitDescription(of: "b")?.reason == "shop/new must start on a first")
+        #expect(machine.run.waitDescription(of: "b")?.reason == "waiting for shop/new to start on a")
     }
 
     @Test func `the next node does not wait for a replacement that cannot run on the returned node`() {
@@ -243,7 +243,7 @@ struct PodStartCheckTests {
             Issue.record("not a failure of the node: \(failure)")
             return
         }
-        #expect(reason.description.contains("shop/new still has no network"))
+        #expect(reason.description.contains("shop/new is still waiting for its sandbox"))
         #expect(machine.record(event) == [.uncordon(node: "b"), .cordon(node: "a")])
         #expect(machine.record(.uncordoned(node: "b"), .cordoned(node: "a")) == [.eviction(of: "new")])
         #expect(machine.record(.evicted("new")).isEmpty)
@@ -292,7 +292,7 @@ struct PodStartCheckTests {
     @Test func `a maintained node that stays NotReady fails with its message, and is not maintained again`() {
         var machine = lostInLaterWave()
         machine.observe()
-        let reason = "returned to service, but has been NotReady for 1 min: container runtime is down"
+        let reason = "the node returned to service, but has been NotReady for 1 min: container runtime is down"
         #expect(machine.observe(after: .seconds(60)) == [.record(.failed(.returned, reason))])
         #expect(machine.record(.failed(.returned, reason)) == [.uncordon(node: "b")])
         machine.replay([.uncordoned(node: "b"), .halted(reason: "\(reason)"), .resumed])

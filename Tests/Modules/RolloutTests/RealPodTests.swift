@@ -89,7 +89,7 @@ struct RealPodTests {
         let start = machine.run.waitDescription(of: "b")?.since
         machine.observe(after: .seconds(20))
         let wait = machine.run.waitDescription(of: "b")
-        #expect(wait?.reason.description == "monitoring a for 40 s after its last step")
+        #expect(wait?.reason.description == "monitoring a for 40 s after its last playbook step")
         #expect(wait?.since == start)
     }
 
@@ -113,7 +113,7 @@ struct RealPodTests {
         let tested = RunEvent.firstNodeTested(node: "a", pod: nil)
         let gap = RunEvent.checkSkipped(
             check: .realPod,
-            reason: "no expendable pod has moved to \("a")",
+            reason: "no pod of a multi-replica workload has been scheduled on \("a")",
             node: "a"
         )
         #expect(machine.observe() == [.record(gap), .record(tested)])
@@ -138,7 +138,7 @@ struct RealPodTests {
         machine.observe()
         machine.handle(.clusterChanged(.pod(.named("new", on: "a"))), after: .seconds(30))
         #expect(machine.observe(after: .seconds(29)).isEmpty)
-        let reason = "was uncordoned, but shop/new is failing there: CrashLoopBackOff"
+        let reason = "shop/new is failing after the node was uncordoned: CrashLoopBackOff"
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
     }
 
@@ -153,7 +153,7 @@ struct RealPodTests {
         var machine = with(.named("new", on: "a"))
         machine.observe()
         #expect(machine.handle(.podsChecked([PodReachability(of: machine.pods[0], Self.lost)])).isEmpty)
-        let reason = "was uncordoned, but shop/new is unreachable there: no answer"
+        let reason = "shop/new is not responding correctly after the node was uncordoned: no answer"
         #expect(machine.observe(after: .seconds(15)) == [.record(.failed(.verifying, reason))])
     }
 
@@ -189,7 +189,7 @@ struct RealPodTests {
         var machine = withoutSecondNetwork()
         #expect(machine.observe(after: .seconds(29)).isEmpty)
         let reason =
-            "was uncordoned, but shop/new lacks the annotation k8s.v1.cni.cncf.io/network-status there, which its replicas had"
+            "shop/new did not get the annotation k8s.v1.cni.cncf.io/network-status on the uncordoned node, although earlier pods of its workload did"
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
     }
 
@@ -228,7 +228,7 @@ struct RealPodTests {
             #expect(machine.observe(after: .seconds(5)).isEmpty)
             machine.pods[0] = .named("task-\(number)", on: "a", ready: false)
         }
-        let reason = "was uncordoned, but shop/task-3 is failing there: it has exited 3 times"
+        let reason = "shop/task-3 has exited 3 times on the node since the uncordon"
         #expect(machine.observe(after: .seconds(5)) == [.record(.failed(.verifying, reason))])
     }
 
@@ -249,7 +249,7 @@ struct RealPodTests {
         var machine = with(Self.crashing("new", on: "a"))
         machine.pods[1] = Self.crashing("q", on: "c")
         let excuse =
-            "shop/new is failing on a, but \(StateMachineHarness.web) is also failing on c, which has not been maintained"
+            "shop/new is failing on a, but \(StateMachineHarness.web) is also failing on c, which this run has not touched"
         #expect(machine.observe().contains(.record(.failureExcused(reason: "\(excuse)"))))
         machine.pods[1] = .named("q", on: "c")
         machine.observe(after: .seconds(2))
@@ -316,7 +316,7 @@ struct RealPodTests {
         #expect(machine.observe().isEmpty)
         let answer = PodReachability(of: machine.pods[0], isReached ? .reached : Self.lost)
         let effects = machine.handle(.podsChecked([answer]), after: .seconds(15))
-        let reason = "new pods of \(StateMachineHarness.web) also fail on b, which has not been maintained"
+        let reason = "new pods of \(StateMachineHarness.web) also fail on b, which this run has not touched"
         let verdict = isReached ? RunEvent.failed(.verifying, "lost") : .nodeCleared(node: "a", reason: "\(reason)")
         #expect(effects == [.record(verdict)])
     }
@@ -325,7 +325,7 @@ struct RealPodTests {
         var machine = isolated()
         machine.pods[0] = Self.crashing("newer", on: "b")
         let reason =
-            "new pods of \(StateMachineHarness.web) also fail on b, which has not been maintained"
+            "new pods of \(StateMachineHarness.web) also fail on b, which this run has not touched"
         #expect(machine.observe() == [.record(.nodeCleared(node: "a", reason: "\(reason)"))])
         #expect(machine.record(.nodeCleared(node: "a", reason: "\(reason)")) == [.runProbePod(node: "a")])
         #expect(
@@ -345,7 +345,7 @@ struct RealPodTests {
 
     @Test func `an abort keeps a node cordoned on which a pod has failed`() {
         var machine = isolated()
-        let reason = "a pod of \(StateMachineHarness.web) failed there"
+        let reason = "a pod of \(StateMachineHarness.web) failed on the node"
         #expect(machine.record(.aborting(by: "kim")) == [.record(.leftCordoned(node: "a", reason: "\(reason)"))])
     }
 }

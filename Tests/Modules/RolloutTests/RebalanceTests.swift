@@ -68,7 +68,7 @@ struct RebalanceTests {
         #expect(machine.observe().isEmpty)
         let first = machine.observe(after: .seconds(3600)).first
         let reason = if case .record(.halted(let reason, _))? = first { "\(reason)" } else { "it waits for ever" }
-        #expect(reason.contains("Deployment shop/web has not recovered"))
+        #expect(reason.contains("Deployment shop/web has still not recovered"))
     }
 
     @Test func `no pod is moved unless rebalancing is enabled`() {

@@ -28,7 +28,7 @@ struct RunPolicyTests {
         machine.record(.waveFinished(wave: 1))
         machine.pods.removeLast()
         #expect(machine.observe(after: .seconds(70)).isEmpty)
-        let reason = "the canary wave did not stay healthy: Deployment shop/web has only 1 of 2 pods healthy"
+        let reason = "the canary wave did not stay healthy: Deployment shop/web has too few healthy pods (1 of 2)"
         #expect(machine.observe(after: .seconds(901)) == [.halt(reason)])
     }
 
@@ -54,7 +54,7 @@ struct RunPolicyTests {
             ($0.waves[0].isCanary, $0.soak) = (true, .seconds(60))
         }
         machine.replay(events + [.waveFinished(wave: 1)])
-        let reason = "the canary still needs 1 maintained node, so b goes first"
+        let reason = "the canary wave still needs 1 more node, so b goes first"
         let replanned = RunEvent.replanned(reason: "\(reason)", waves: Self.newCanary)
         #expect(machine.observe() == [.record(replanned)])
         #expect(machine.record(replanned) == [.validateWave(wave: 2)])
@@ -65,7 +65,7 @@ struct RunPolicyTests {
     @Test func `a canary that a replan dropped is restored`() {
         var machine = StateMachineHarness([["a"], ["b", "c"]]) { $0.waves[0].isCanary = true }
         machine.replay([.replanned(reason: "less room", waves: [PlannedWave(rounds: 1, nodes: ["b", "c"])])])
-        let reason = "the canary still needs 1 maintained node, so b goes first"
+        let reason = "the canary wave still needs 1 more node, so b goes first"
         #expect(machine.observe() == [.record(.replanned(reason: "\(reason)", waves: Self.newCanary))])
     }
 

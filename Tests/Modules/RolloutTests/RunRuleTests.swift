@@ -56,7 +56,10 @@ struct RunRuleTests {
         machine.observe()
         for case .record(let pause) in machine.play(wave: 1, on: "a") { machine.record(pause) }
         #expect(machine.observe(after: .seconds(60)) == [.validateWave(wave: 2)])
-        let halt = RunEvent.halted(reason: "wave 2 could not be proven safe within 15 min: no room", code: .notProven)
+        let halt = RunEvent.halted(
+            reason: "wave 2 was still not safe to start after 15 min: no room",
+            code: .notProven
+        )
         #expect(machine.handle(.validationFailed(wave: 2, reason: "no room"), after: .seconds(901)) == [.record(halt)])
     }
 
@@ -89,7 +92,7 @@ struct RunRuleTests {
         machine.budgets = [DisruptionBudget(id: id, selector: web, rule: .maxUnavailable(.count(2)))]
         machine = machine.begun([.cordoned(node: "a"), .cordoned(node: "b"), .evicted("p")])
         #expect(
-            machine.run.waitDescription(of: "b")?.reason == "shop/q: podsAtOnce allows no more evictions right now"
+            machine.run.waitDescription(of: "b")?.reason == "eviction of shop/q is deferred by the podsAtOnce limit"
         )
     }
 }

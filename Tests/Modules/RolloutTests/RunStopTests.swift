@@ -54,7 +54,11 @@ struct RunStopTests {
         let reason = NodeSkipReason.unreachable("login refused")
         #expect(machine.record(.skipped(node: "a", because: reason)) == [.record(.waveFinished(wave: 1))])
         #expect(machine.record(.waveFinished(wave: 1)) == [.validateWave(wave: 2)])
-        #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: \(reason.text)")])
+        #expect(
+            machine.play(wave: 2, on: "b") == [
+                .halt("no nodes are left to start, but a problem remains on a: \(reason.text)")
+            ]
+        )
     }
 
     @Test func `a resume cancels an unfinished abort`() {
@@ -84,8 +88,8 @@ struct RunStopTests {
     }
 
     @Test func `a step counts as begun only if the process may have died in it`() {
-        let done = "step 1 of 2, “patch”, is done and has no undo"
-        let half = "step 2 of 2, “restart”, may be partly done and has no undo"
+        let done = "step 1 of 2, “patch”, has already run and has no undo script"
+        let half = "step 2 of 2, “restart”, may have partly run and has no undo script"
         let stop: [RunEvent] = [.interrupted, .quickStopRequested, .halted(reason: "interrupted")]
         #expect(reasonToLeave(after: stop) == done)
         #expect(reasonToLeave(after: stop + [.aborting(by: "kim")]) == done, "that abort died")

@@ -78,7 +78,8 @@ struct RunTaskTests {
     @Test func `outside a window no task starts, but an interrupted one is finished`() {
         let closed: (inout RunStateMachineConfiguration) -> Void = { $0.onlyFinishesStartedNodes = true }
         var waiting = harness(Self.first, change: closed)
-        let reason = "\u{201C}facts\u{201D} will not start now"
+        let reason =
+            "\u{201C}facts\u{201D} will not start now, because the run was resumed only to finish the nodes that were already out of service"
         #expect(waiting.observe() == [.record(.halted(reason: "\(reason)", code: .awaitsWindow))])
         var started = harness(Self.first, change: closed)
         started.replay([.taskStarted(task: Self.first), .resumed])

@@ -8,7 +8,7 @@ struct ServiceComparisonTests {
     private static let probe = ServiceObservation(.probe, name: "shop/web http", source: "here", service: "shop/web")
     private static let all = [probe] + ["a", "b", "c"].map(server)
     private static let probeText =
-        "the probe \u{201C}shop/web http\u{201D} worked before maintenance, but now fails: 503"
+        "the probe \u{201C}shop/web http\u{201D} is failing (503), although it worked before maintenance"
 
     private static func server(_ node: String) -> ServiceObservation {
         ServiceObservation(.balancerServer, name: "web/\(node)", source: "lb", service: "web", node: node)
@@ -58,7 +58,7 @@ struct ServiceComparisonTests {
     @Test func `a probe that cannot be asked is tried again until the node's timeout`() {
         var machine = machine(after: [.admitted(0)] + .afterFirstStep)
         #expect(answer(&machine, [Self.probe: .noData("no login")], for: .seconds(590)).isEmpty)
-        let reason = "the probe \u{201C}shop/web http\u{201D} has no result yet: no login"
+        let reason = "the probe \u{201C}shop/web http\u{201D} has not been verified yet, because no login"
         #expect(
             answer(&machine, [Self.probe: .noData("no login")], for: .seconds(20)) == [
                 .record(.failed(.verifying, reason))
@@ -69,7 +69,7 @@ struct ServiceComparisonTests {
     @Test func `a probe is excused while its only pod waits for the node, and the log says so`() {
         var machine = machine(pods: [.named("p", on: nil)], after: [.admitted(1)] + .afterFirstStep)
         let excuse =
-            "the probe \u{201C}shop/web http\u{201D} is failing, but \(StateMachineHarness.web) has no healthy pod"
+            "the probe \u{201C}shop/web http\u{201D} is failing, possibly because \(StateMachineHarness.web) has no healthy pod"
         #expect(
             answer(&machine, [Self.probe: .fails("503")])
                 == [.record(.failureExcused(reason: "\(excuse)")), .record(.verified(node: "a"))]
@@ -79,7 +79,7 @@ struct ServiceComparisonTests {
     @Test func `a server that stays down after the uncordon fails its node`() {
         var machine = machine(after: [.admitted(0)] + .maintained())
         let reason =
-            "was uncordoned, but load balancer server web/a worked before maintenance, but now fails: DOWN"
+            "after the uncordon, load balancer server web/a is failing (DOWN), although it worked before maintenance"
         #expect(
             answer(&machine, [Self.server("a"): .fails("DOWN")], for: .seconds(50)) == [
                 .record(.failed(.verifying, reason))

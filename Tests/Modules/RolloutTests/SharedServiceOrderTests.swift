@@ -48,7 +48,9 @@ struct SharedServiceOrderTests {
         #expect(evicted == ["p"])
         #expect(moveUser(&machine, from: node).evictedPods.isEmpty)
         #expect(
-            machine.run.waitDescription(of: "a")?.reason.description.contains("new pods of \(Self.web)")
+            machine.run.waitDescription(of: "a")?.reason.description.contains(
+                "until \(Self.web), which depends on that pod, has healthy replacement pods"
+            )
                 == true
         )
         machine.pods[0].ready = true
@@ -106,7 +108,7 @@ struct SharedServiceOrderTests {
         var (machine, evicted) = cordoned(kind, server: .named("s", on: "c", ready: false, of: Self.server))
         #expect(evicted.isEmpty)
         #expect(
-            machine.run.waitDescription(of: "a")?.reason.description.contains("is not evicted while \(Self.server)")
+            machine.run.waitDescription(of: "a")?.reason.description.contains("is deferred while \(Self.server)")
                 == true
         )
         machine.pods[2].ready = true
@@ -136,7 +138,11 @@ struct SharedServiceOrderTests {
         var machine = cordoned(wave: ["a", "b"], user: "b", server: .named("s", on: "a", of: daemon)) {
             $0.sharedServices = SharedServices([SharedService(.storage, servers: [daemon], users: [Self.web])])
         }.machine
-        #expect(machine.run.waitDescription(of: "a")?.reason.description.contains("before shop/p") == true)
+        #expect(
+            machine.run.waitDescription(of: "a")?.reason.description.contains(
+                "until its dependent pod shop/p has been evicted"
+            ) == true
+        )
         #expect(!moveUser(&machine, from: "b").contains(.record(.drained(node: "a"))))
         machine.pods[0].ready = true
         #expect(machine.observe().contains(.record(.drained(node: "a"))))

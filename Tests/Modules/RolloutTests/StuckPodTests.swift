@@ -40,7 +40,7 @@ struct StuckPodTests {
         machine.pods.append(Self.stuck(on: "b"))
         #expect(Self.failures(machine.observe(after: .seconds(89))).isEmpty)
         let reason =
-            "not drained: shop/p is not evicted, because shop/new cannot pull its image on b: ImagePullBackOff: not found"
+            "the drain timed out; eviction of shop/p is deferred, because shop/new cannot pull its image on b: ImagePullBackOff: not found"
         #expect(Self.failures(machine.observe(after: .seconds(2))) == [reason])
     }
 
@@ -75,22 +75,22 @@ struct StuckPodTests {
     @Test(arguments: [
         (
             stuck(on: "b"),
-            "shop/new does not start on b: ImagePullBackOff: not found; copy image hub.example/web:1 to b, "
-                + "or cordon the nodes that lack it so that only a can take the pod, then run "
+            "shop/new cannot start on b: ImagePullBackOff: not found; copy image hub.example/web:1 to b; "
+                + "alternatively, cordon the nodes that lack it and, once a can take the pod, run "
                 + "`kubectl -n shop delete pod new`"
         ),
         (
             stuck(on: nil, PodStartProblem(code: "Unschedulable", message: "Insufficient cpu")),
-            "shop/new cannot be scheduled: Unschedulable: Insufficient cpu; free up capacity, or uncordon a node that fits"
+            "shop/new cannot be scheduled: Unschedulable: Insufficient cpu; to fix this, free up capacity or uncordon a node that has room for the pod"
         ),
         (
             stuck(on: "b", PodStartProblem(code: "CrashLoopBackOff")),
-            "shop/new does not start on b: CrashLoopBackOff; check `kubectl -n shop logs new --previous`"
+            "shop/new cannot start on b: CrashLoopBackOff; check `kubectl -n shop logs new --previous`"
         ),
     ])
     func `the wait and the halt name a stuck pod with its reason and the way out`(pod: Pod, explanation: String) {
         var machine = afterMove(to: pod)
-        let text = "Deployment shop/web has only 0 of 1 pods healthy: \(explanation)"
+        let text = "Deployment shop/web has too few healthy pods (0 of 1): \(explanation)"
         #expect(machine.run.waitDescription(of: "a")?.reason.description == text)
         #expect(machine.observe(after: .seconds(901)).contains(.halt("after wave 1, \(text)")))
     }

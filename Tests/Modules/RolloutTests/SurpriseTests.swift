@@ -7,7 +7,7 @@ import Testing
 /// After something that the plan did not predict, no further node starts.
 struct SurpriseTests {
     private static let vault = WorkloadID.shop("StatefulSet", "vault")
-    private static let outage = "x became NotReady while a was in maintenance"
+    private static let outage = "x became NotReady during maintenance of a"
 
     /// `x` is no node of the plan.
     private func cluster() -> StateMachineHarness {
@@ -50,7 +50,7 @@ struct SurpriseTests {
     @Test func `an outage that lasts halts the run, and fails no node`() {
         var machine = cluster()
         maintain("a", wave: 1, &machine)
-        let reason = "\(Self.outage): fix or cordon it"
+        let reason = "\(Self.outage); fix or cordon the NotReady node"
         #expect(machine.observe(after: .seconds(601)) == [.record(.drifted(reason: "\(reason)"))])
     }
 
@@ -69,7 +69,10 @@ struct SurpriseTests {
         }
         let reason = machine.run.waveWaitDescription()?.reason.description ?? ""
         #expect(
-            reason.hasPrefix("other nodes go down along with those in maintenance: \(Self.outage); x") != isBackInStep
+            reason.hasPrefix(
+                "nodes that were not in maintenance became NotReady in two consecutive waves: \(Self.outage); x"
+            )
+                != isBackInStep
         )
     }
 
@@ -106,7 +109,7 @@ struct SurpriseTests {
             )
         ]
         machine = machine.begun([.cordoned(node: "a"), .failed(.draining, "not drained"), .uncordoned(node: "a")])
-        let reason = "PDB shop/web blocked the drain of a, and also covers pods on b"
+        let reason = "PDB shop/web blocked the drain of a and is likely to block the drain of b too"
         let next: RunEffect = other == "b" ? .record(.drifted(reason: "\(reason)")) : .validateWave(wave: 2)
         #expect(machine.record(.waveFinished(wave: 1)) == [next])
     }
@@ -138,7 +141,8 @@ struct SurpriseTests {
         var machine = afterReplacement(crashed: false)
         #expect(machine.observe().isEmpty)
         var waiting = machine
-        let reason = "shop/vault-0 was replaced, and is not Ready; check that the replacement works before you resume"
+        let reason =
+            "shop/vault-0 was replaced, and the new pod is not Ready; check that the replacement works before you resume"
         #expect(waiting.observe(after: .seconds(901)) == [.record(.drifted(reason: "\(reason)"))])
         machine.pods[0].ready = true
         #expect(machine.observe() == [.validateWave(wave: 2)])

@@ -39,7 +39,7 @@ struct UnattendedRunTests {
         var machine = machine(steps: ["patch", "reboot"]) { $0.onWindowClose = .pause }.begun(.emptied())
         machine.handle(.stepStarted(node: "a"))
         #expect(machine.observe(after: Self.hour).isEmpty)
-        let reason = "the maintenance window has closed, so the rest of wave 1 waits until \(Self.nextWindow)"
+        let reason = "the maintenance window has closed, so the rest of wave 1 is postponed until \(Self.nextWindow)"
         #expect(machine.record(.patched()) == waits(reason))
         machine.record(.halted(reason: "\(reason)", code: .awaitsWindow))
         #expect(
@@ -54,7 +54,7 @@ struct UnattendedRunTests {
         machine.observe()
         let effects = machine.play(wave: 1, on: "a")
         let watches = RunEvent.nodeStartsPaused(reason: "monitoring the canary for 10 min before other nodes start")
-        let halts = waits("wave 2 is waiting for the canary until Thu 1970-01-01 02:16 UTC")
+        let halts = waits("wave 2 cannot start until the canary period ends at Thu 1970-01-01 02:16 UTC")
         #expect(effects == (seconds == 600 ? [.record(watches)] : halts))
     }
 
@@ -66,14 +66,24 @@ struct UnattendedRunTests {
         machine.replay([.admitted(0)] + .emptied() + [.resumed])
         #expect(machine.observe() == [.step(0)])
         let rest: [RunEvent] = [.patched(), .verified(node: "a"), .uncordoned(node: "a"), .waveFinished(wave: 1)]
-        #expect(machine.record(rest) == waits("wave 2 will not start now"))
+        #expect(
+            machine.record(rest)
+                == waits(
+                    "wave 2 will not start now, because the run was resumed only to finish the nodes that were already out of service"
+                )
+        )
     }
 
     @Test func `a run that starts no wave uncordons a node on which nothing has begun`() {
         var machine = machine { $0.onlyFinishesStartedNodes = true }
         machine.replay([.admitted(0), .resumed])
         #expect(machine.observe() == [.uncordon(node: "a")])
-        #expect(machine.record(.uncordoned(node: "a")) == waits("wave 1 will not start now"))
+        #expect(
+            machine.record(.uncordoned(node: "a"))
+                == waits(
+                    "wave 1 will not start now, because the run was resumed only to finish the nodes that were already out of service"
+                )
+        )
     }
 
     @Test func `the run finishes although a node could not be prepared`() {
@@ -86,6 +96,10 @@ struct UnattendedRunTests {
     @Test func `the run does not finish if a node has failed in its maintenance`() {
         var machine = machine { $0.maxFailures = 2 }.begun(.afterFirstStep + [.failed(.verifying, "not Ready")])
         machine.record(.waveFinished(wave: 1))
-        #expect(machine.play(wave: 2, on: "b") == [.halt("all other nodes are done, but a: not Ready")])
+        #expect(
+            machine.play(wave: 2, on: "b") == [
+                .halt("no nodes are left to start, but a problem remains on a: not Ready")
+            ]
+        )
     }
 }

@@ -27,7 +27,7 @@ struct WatchGapTests {
         var machine = maintained(isInWatchGap: true)
         #expect(machine.observe(after: .seconds(660)).isEmpty)
         #expect(machine.observe(after: .seconds(600)).isEmpty)
-        let reason = "not Ready 10 min after its steps"
+        let reason = "the node is still not Ready 10 min after maintenance"
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.verifying, reason))])
     }
 
@@ -70,7 +70,7 @@ struct WatchGapTests {
         machine.handle(.watchLost(since: machine.now))
         #expect(machine.observe(after: .seconds(3600)).isEmpty)
         #expect(machine.observe(after: .seconds(1200)).isEmpty)
-        let reason = "not drained within 30 min: shop/p is still on the node"
+        let reason = "the drain timed out after 30 min; shop/p is still on the node"
         #expect(machine.observe(after: .seconds(1)) == [.record(.failed(.draining, reason))])
     }
 }

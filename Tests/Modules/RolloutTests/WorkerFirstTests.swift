@@ -21,7 +21,7 @@ struct WorkerFirstTests {
         var machine = cluster()
         let effects = machine.record(.skipped(node: "a", because: .notNeeded), .waveFinished(wave: 1))
         let waves = ["c", "b"].map { PlannedWave(rounds: 1, nodes: [$0]) }
-        let reason = "no worker has tested the playbook, so c must go before b"
+        let reason = "c now comes before b, so that the playbook is tested on a worker first"
         #expect(effects == [.record(.replanned(reason: "\(reason)", waves: waves))])
     }
 

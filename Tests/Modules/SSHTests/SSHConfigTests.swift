@@ -63,24 +63,31 @@ import Testing
         var surroundings = environment(["/home/ops/.ssh/config": "User one"])
         surroundings.hasSafePermissions = { _ in false }
         let error = #expect(throws: SSHConfigError.self) { try SSHConfig(surroundings) }
-        #expect(error?.description.hasPrefix("/home/ops/.ssh/config is writable by others") == true)
+        #expect(
+            error?.description.hasPrefix("`ssh` rejects /home/ops/.ssh/config because other users can write to it")
+                == true
+        )
     }
 
     @Test func `an include loop is reported with its line`() {
         let files = ["/home/ops/.ssh/config": "Include loop", "/home/ops/.ssh/loop": "\nInclude loop"]
         let error = #expect(throws: SSHConfigError.self) { try SSHConfig(environment(files)) }
-        #expect(error?.description.hasPrefix("/home/ops/.ssh/loop:2: Include is nested more than") == true)
+        #expect(error?.description.hasPrefix("/home/ops/.ssh/loop:2: Include directives are nested more than") == true)
     }
 
     @Test(arguments: [
-        ("User kim\nUsr kim", "config:2: unknown option `usr`"),
+        ("User kim\nUsr kim", "config:2: `ssh` rejects this file because of the unknown option `usr`"),
         ("Host b\nPort many", "config:2: port takes a port"),
         ("Host b\nPort", "config:2: Port has no value"), ("User \"kim", "config:1: unterminated quote"),
-        ("Match user", "config:1: Match user has no value"),
-        ("Match moon full\n Port 7", "config:1: Match moon is unknown"),
-        ("Match version *\n Port 7", "install ssh"), ("Match localnetwork home\n Port 7", "takes networks"),
+        ("Match user", "config:1: `Match user` has no value"),
+        ("Match moon full\n Port 7", "config:1: unknown Match criterion `moon`"),
+        ("Match version *\n Port 7", "install ssh"),
+        ("Match localnetwork home\n Port 7", "has an invalid value: use a network"),
         ("HostName %n", "unknown token `%n`"), ("IdentityFile ${NONE}", "the variable NONE is not set"),
-        ("ProxyJump b", "loop in the ssh config (b through b): add `ProxyJump none` in a `Host b` block"),
+        (
+            "ProxyJump b",
+            "the ssh config has a ProxyJump loop (b through b): add a `Host b` block with `ProxyJump none`"
+        ),
     ])
     func `an invalid configuration gives a one-line error with its location`(text: String, clue: String) {
         #expect(errorMessage(text)?.contains(clue) == true, "\(errorMessage(text) ?? "nothing")")
@@ -92,7 +99,7 @@ import Testing
         let config = try config("ForwardAgent yes\nHost a\n BindInterface eth0\nHost b\n BindInterface none")
         #expect(
             try config.host("a").unsupportedOptionWarnings == [
-                "config:3: bindinterface is not supported and is ignored"
+                "config:3: Evenkeel ignores the unsupported option bindinterface"
             ]
         )
         #expect(try config.host("b").unsupportedOptionWarnings.isEmpty)
@@ -122,7 +129,7 @@ import Testing
             "Port 7\nMatch moon full\n Port 9\n ForwardAgent yes\nMatch host b moon full\n User x\nHost *\n User y"
         let found = try config(text).host("a")
         #expect(found.port == 7 && found.user == "y")
-        #expect(errorMessage(text, about: "b")?.hasPrefix("config:5: Match moon is unknown") == true)
+        #expect(errorMessage(text, about: "b")?.hasPrefix("config:5: unknown Match criterion `moon`") == true)
     }
 
     @Test(arguments: [
@@ -183,7 +190,7 @@ import Testing
         #expect(try config.host("api").host == "api.b.example")
         #expect(try config.host("x.y.z").host == "x.y.z")
         #expect(try config.host("nowhere").user == "ops")
-        #expect(errorMessage("CanonicalizeFallbackLocal no\n" + text)?.contains("a: not found in any of") == true)
+        #expect(errorMessage("CanonicalizeFallbackLocal no\n" + text)?.contains("cannot resolve a in any of") == true)
     }
 
     // MARK: Proxies and jump hosts

@@ -95,7 +95,7 @@ import Testing
             try await wait { kill(process, 0) != 0 }
             #expect(kill(process, 0) != 0)
             await expectFailure("exited: no way") { try await connect(by: "echo no way >&2; exit 1") }
-            await expectFailure("ProxyCommand exited; fix") { try await connect(by: "true") }
+            await expectFailure("(ProxyCommand exited); check the ssh config") { try await connect(by: "true") }
             await expectFailure("/no/such") { try await connect(by: "/no/such/file") }
         }
     }

@@ -94,7 +94,7 @@ struct FaultScenario: Sendable, CustomTestStringConvertible {
     ]
 
     private static let ofDisks: [FaultScenario] = [
-        FaultScenario("full disk", "disk/file: no space left") { try await upload(to: "disk/file", "size=1m") },
+        FaultScenario("full disk", "disk/file: not enough disk space") { try await upload(to: "disk/file", "size=1m") },
         FaultScenario("read-only disk", "file system is read-only") { try await upload(to: "disk/file", "ro,size=1m") },
         FaultScenario("folder on a read-only disk", "file system is read-only") {
             try await upload(to: "disk/a/file", "ro")

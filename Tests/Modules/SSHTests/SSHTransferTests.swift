@@ -197,7 +197,7 @@ import Testing
                 let hog = SSHUploadOptions.pausing {
                     if server.content("disk/hog") == nil { _ = try await server.file(.sample(600_000), "disk/hog") }
                 }
-                await expectFailure("\(target): no space left") {
+                await expectFailure("\(target): not enough disk space") {
                     try await connection.upload(file, to: target, options: hog)
                 }
                 #expect(try server.files(in: "disk") == ["hog"])

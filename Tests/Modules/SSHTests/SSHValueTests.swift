@@ -103,7 +103,7 @@ import Testing
     static let texts: [(SSHError, [String])] = [
         (.connectionRefused(endpoint), [who, "refused", "port 2222"]),
         (.unreachable(endpoint, reason: "No route to host"), [who, "No route to host"]),
-        (.localSetupFailed(endpoint, reason: "ended: no route"), [who, "ended: no route", "fix"]),
+        (.localSetupFailed(endpoint, reason: "ended: no route"), [who, "ended: no route", "check the ssh config"]),
         (.timedOut(endpoint, .connect, after: .seconds(3)), [who, "TCP", "3.0 seconds"]),
         (.timedOut(endpoint, .banner, after: .seconds(3)), ["banner"]), (.noBanner(endpoint), [who, "MaxStartups"]),
         (.handshakeFailed(endpoint, reason: "no common cipher"), [who, "no common cipher"]),

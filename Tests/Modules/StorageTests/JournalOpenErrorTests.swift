@@ -15,7 +15,7 @@ struct JournalOpenErrorTests {
 
     @Test func `the error for a missing file says how to create one`() {
         let error = #expect(throws: HistoryDatabaseError.self) { try site.read() }
-        let line = "no runs are recorded in \(site.file): start one, or use a different --state-dir"
+        let line = "no runs are recorded in \(site.file); start a run, or use a different --state-dir"
         #expect(error?.description == line)
         #expect(!FileManager.default.fileExists(atPath: site.file))
     }
@@ -32,7 +32,7 @@ struct JournalOpenErrorTests {
         try site.open().close()
         try site.execute("INSERT INTO grdb_migrations VALUES ('3 from the future')")
         expectOpenError(.newerSchema(file: site.file))
-        let line = "x was written by a newer evenkeel: use that release, or a different --state-dir"
+        let line = "x was written by a newer version of Evenkeel; upgrade Evenkeel, or use a different --state-dir"
         #expect(HistoryDatabaseError.newerSchema(file: "x").description == line)
     }
 

@@ -34,7 +34,7 @@ struct JournalTests {
         try await journal.intend(.cordon(node: "w-1"))
         try await journal.intend(.evict(node: "w-1", pod: pod, uid: "u-1"))
         try await journal.intend(.delete(node: "w-1", pod: pod, uid: "u-2", waiver: "w"))
-        let requests = try await (journal as any RunJournal).evictionRequests(of: "r-1")
+        let requests = try await journal.evictionRequests(of: "r-1")
         #expect(requests == ["u-1", "u-2"].map { EvictionRequest(node: "w-1", pod: pod, uid: $0, at: at(1)) })
     }
 

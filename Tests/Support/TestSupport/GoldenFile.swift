@@ -20,19 +20,18 @@ package enum GoldenFile {
         beside test: String = #filePath,
         sourceLocation: SourceLocation = #_sourceLocation
     ) throws {
-        let file = folder(beside: test).appending(path: name)
+        try expect(text, isAt: folder(beside: test).appending(path: name), sourceLocation: sourceLocation)
+    }
+
+    /// Compares text with a file anywhere in the project, such as a generated page of the manual.
+    package static func expect(_ text: String, isAt file: URL, sourceLocation: SourceLocation = #_sourceLocation) throws
+    {
         if ProcessInfo.processInfo.environment["EVENKEEL_RECORD"] == "1" {
             try Data(text.utf8).write(to: file)
-            Issue.record("recorded \(name)", sourceLocation: sourceLocation)
+            Issue.record("recorded \(file.lastPathComponent)", sourceLocation: sourceLocation)
             return
         }
         let recorded = String(decoding: try Data(contentsOf: file), as: UTF8.self)
-        #expect(text == recorded, "differs from Golden/\(name)", sourceLocation: sourceLocation)
-    }
-
-    /// The names of all golden files that start with `prefix`.
-    package static func names(startingWith prefix: String, beside test: String = #filePath) throws -> Set<String> {
-        let names = try FileManager.default.contentsOfDirectory(atPath: folder(beside: test).path)
-        return Set(names.filter { $0.hasPrefix(prefix) })
+        #expect(text == recorded, "differs from \(file.path)", sourceLocation: sourceLocation)
     }
 }

@@ -42,10 +42,10 @@ extension ComposeCluster: ClusterBackend {
     }
 
     private static let unknownToBalancerMessage: LocalizableMessage =
-        "no load balancer server matches any host, so an unavailable host would still get traffic"
+        "no host matches a server name in the load balancer, so traffic would still be sent to hosts that are down"
     private static let unknownToBalancerFix: LocalizableMessage =
-        "fix `balancer.servers`: `$HOST` is the host's name in `compose.hosts`; if the servers are named differently, "
-        + "rename them, or set the `out` and `in` commands"
+        "correct `balancer.servers` so that it matches the load balancer's server names (`$HOST` expands to the name "
+        + "in `compose.hosts`), or set the `out` and `in` commands instead"
 
     /// Polls each host separately, so that a booting host does not delay the others.
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
@@ -82,7 +82,10 @@ extension ComposeCluster: ClusterBackend {
         try await requireLease(on: link)
         guard try await isKnownToBalancer() else {
             throw ClusterAPIError.unexpected(
-                "\(link.name) stays in service: \(Self.unknownToBalancerMessage): \(Self.unknownToBalancerFix)"
+                """
+                cannot take \(link.name) out of service: \(Self.unknownToBalancerMessage); \
+                \(Self.unknownToBalancerFix)
+                """
             )
         }
         let running = state.containers.filter(\.isRunning)
@@ -114,7 +117,7 @@ extension ComposeCluster: ClusterBackend {
     private func reachableState(of link: ComposeHostClient) async throws -> ComposeHostState {
         let state = await refresh(link)
         if state.isReachable { return state }
-        throw ClusterAPIError.unreachable("\(link.name): its Docker engine is unreachable")
+        throw ClusterAPIError.unreachable("the Docker engine on \(link.name) is unreachable")
     }
 
     /// How long to retry while a Docker engine does not answer.
@@ -136,8 +139,9 @@ extension ComposeCluster: ClusterBackend {
     private func drainInBalancer(_ node: String, for owner: String) async throws {
         do { try await balancer?.startDraining(node) } catch ClusterAPIError.unexpected(let reason) {
             throw ClusterAPIError.unexpected(
-                "\(reason); \(node) may be out of the load balancer: fix the command, then run `evenkeel resume` or "
-                    + "retry the drain; to return the host to service, run `evenkeel uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"
+                "\(reason); \(node) may already be out of the load balancer. Fix the failing command, then run "
+                    + "`evenkeel resume` or retry the drain. To return the host to service instead, run `evenkeel "
+                    + "uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"
             )
         }
     }
@@ -158,7 +162,7 @@ extension ComposeCluster: ClusterBackend {
         let state = try await reachableState(of: link)
         guard let container = state.containers.first(where: { $0.id == id }), container.isRunning else { return .gone }
         guard state.maintenance?.isReturning == false else {
-            return .denied(message: "\(state.name) is not in maintenance")
+            return .denied(message: "\(state.name) is not under maintenance")
         }
         try await requireLease(on: link)
         if let balancer, try await !balancer.finishDraining(state.name) {
@@ -242,10 +246,16 @@ extension ComposeCluster: ClusterBackend {
     private static func reasonNotBackInService(of host: ComposeHostState) -> String? {
         let advice = "then run `evenkeel uncordon \(host.name)`"
         if !host.isReachable {
-            return "\(host.name) is not serving yet because its Docker engine is unreachable: bring it up, \(advice)"
+            return """
+                \(host.name) is not back in service because its Docker engine is unreachable; start the engine, \
+                \(advice)
+                """
         }
         let services = Set(host.unrecoveredContainers().all.map(\.service)).sorted().joined(separator: ", ")
         if services.isEmpty { return nil }
-        return "\(host.name) is not serving yet because \(services) did not become healthy: resolve that, \(advice)"
+        return """
+            \(host.name) is not back in service because \(services) did not become healthy; fix the unhealthy \
+            containers, \(advice)
+            """
     }
 }

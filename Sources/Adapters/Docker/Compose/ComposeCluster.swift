@@ -108,10 +108,10 @@ package final class ComposeCluster: Sendable {
     }
 
     private func connectionError() async -> any Error {
-        guard let first = clients.first else { return ClusterAPIError.refused("compose: no hosts listed") }
+        guard let first = clients.first else { return ClusterAPIError.refused("no hosts are listed in compose.hosts") }
         do {
             _ = try await first.read("/info")
-            return ClusterAPIError.unreachable("\(first.name): its Docker engine is unreachable")
+            return ClusterAPIError.unreachable("the Docker engine on \(first.name) is unreachable")
         } catch { return error }
     }
 }

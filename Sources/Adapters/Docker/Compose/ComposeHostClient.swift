@@ -34,7 +34,7 @@ actor ComposeHostClient {
         do { return try await client(isLong).exchange(method, path, body) } catch {
             try Task.checkCancellation()
             await disconnect()
-            throw error as? ClusterAPIError ?? .unreachable("\(name): its Docker engine is unreachable")
+            throw error as? ClusterAPIError ?? .unreachable("the Docker engine on \(name) is unreachable")
         }
     }
 

@@ -20,7 +20,10 @@ struct ComposeHostState: Hashable, Sendable {
         for host in hosts {
             if !names.insert(host.name).inserted {
                 return
-                    "\(host.name) is listed twice: remove one, or give each machine a unique name in ~/.ssh/config"
+                    """
+                    the host \(host.name) is listed twice: remove the duplicate, or give each machine a unique name \
+                    in ~/.ssh/config
+                    """
             }
             // Cloned machines might share an engine ID, so compare their host names too.
             let engine = [host.info["ID"].text, host.info["Name"].text]

@@ -51,8 +51,8 @@ struct ComposeSnapshotBuilder {
         terms.eviction = "stop"
         terms.evicted = "stopped"
         terms.movesPods = false
-        terms.excludedNodesText = "where Compose does not start it"
-        terms.nodeAffinityFix = "run its service on a second host as well"
+        terms.excludedNodesText = "where Compose does not run the service"
+        terms.nodeAffinityFix = "run the service on a second host as well"
         terms.antiAffinityFix = ""
         terms.maxUnavailableFix = "set the label \(budgetLabel) to 1"
         terms.unhealthyPodFix = ""
@@ -86,7 +86,10 @@ struct ComposeSnapshotBuilder {
     private func unreachableHostRisks(about hostsByService: [WorkloadID: Set<String>]) -> [WorkloadID: EvictionRisk] {
         guard let unreachable = hosts.first(where: { !$0.isReachable && $0.info == .null })?.name else { return [:] }
         let risk = EvictionRisk.forbidden(
-            why: "\(unreachable) is unreachable and may have this service's only other container",
+            why: """
+                \(unreachable) is unreachable and Evenkeel cannot confirm that the service has another running \
+                container
+                """,
             fix: "bring \(unreachable) back, or remove it from compose.hosts while it is down"
         )
         return hostsByService.filter { $0.value.count == 1 }.mapValues { _ in risk }
@@ -141,7 +144,7 @@ struct ComposeSnapshotBuilder {
         if host.info["Swarm"]["LocalNodeState"].text == "active" {
             notes.append(
                 .remark(
-                    "\(host.name) is part of a Docker Swarm, whose services are not visible here",
+                    "\(host.name) is part of a Docker Swarm, but Evenkeel does not see Swarm services in Compose mode",
                     fix: "list the swarm's managers under `swarm` instead of `compose`",
                     isWarning: true
                 )
@@ -150,9 +153,9 @@ struct ComposeSnapshotBuilder {
         if let name = host.unmanagedContainers.first {
             notes.append(
                 .remark(
-                    "\(host.name) also runs containers outside any Compose service, such as \(name); after a reboot, "
-                        + "they start again only if their restart policy says so",
-                    fix: "let any critical work finish first",
+                    "\(host.name) also runs containers that Compose does not manage, such as \(name); these "
+                        + "containers restart after a reboot only if their restart policy allows it",
+                    fix: "let any critical work in those containers finish before the maintenance",
                     isWarning: true
                 )
             )
@@ -163,9 +166,10 @@ struct ComposeSnapshotBuilder {
     private static func remark(on container: ComposeContainer, of host: String) -> SnapshotWarning {
         let compose = "docker compose -p \(container.project)"
         return .remark(
-            "the \(container.project)/\(container.service) container on \(host) has stopped, while the service's other containers are running",
-            fix: "on \(host), start it with `\(compose) start \(container.service)`, or remove it with "
-                + "`\(compose) rm \(container.service)`",
+            "the \(container.project)/\(container.service) container on \(host) has stopped, but the service's other containers are still running",
+            fix:
+                "on \(host), start the container with `\(compose) start \(container.service)`, or remove it with `\(compose) "
+                + "rm \(container.service)`",
             isWarning: true
         )
     }
@@ -179,8 +183,8 @@ struct ComposeSnapshotBuilder {
         let compose = "docker compose -p \(container.project)"
         return .remark(
             "no \(container.project)/\(container.service) container is running: the one on \(host) exited with code \(code)",
-            fix: "on \(host), check `\(compose) logs \(container.service)`; then start it with `\(compose) start "
-                + "\(container.service)`, or remove it with `\(compose) rm \(container.service)`",
+            fix: "on \(host), check `\(compose) logs \(container.service)`; then start the container with `\(compose) "
+                + "start \(container.service)`, or remove it with `\(compose) rm \(container.service)`",
             isWarning: worst != nil
         )
     }
@@ -195,7 +199,10 @@ struct ComposeSnapshotBuilder {
                 "\(first.namespace)/\(first.name)\(others) ports, but no load balancer is configured, so clients that "
                     + "connect through a host are disrupted when that host goes down",
                 fix:
-                    "set your load balancer under `balancer` in the config; without one, pick a time with low traffic",
+                    """
+                    configure your load balancer under `balancer` in the config file; if you have none, schedule the \
+                    maintenance off-peak
+                    """,
                 isWarning: true
             )
         ]

@@ -133,8 +133,8 @@ extension SwarmCluster {
         let late = state.nodes.filter { state.isReturning($0) }
         if late.isEmpty { return }
         throw ClusterAPIError.unexpected(
-            "not back in service after \(Self.hostReturnTimeout.components.seconds / 60) min: "
-                + "\(late.map { state.reasonNotBackInService(of: $0) }.joined(separator: "; ")), then retry"
+            "timed out after \(Self.hostReturnTimeout.components.seconds / 60) min waiting for hosts to return to "
+                + "service: \(late.map { state.reasonNotBackInService(of: $0) }.joined(separator: "; ")), then retry"
         )
     }
 
@@ -152,14 +152,19 @@ extension SwarmState {
             $0.labels[TemporarySwarmServiceDrainEdits.excludeLabelPrefix + host.id] != nil
         }
         )?.name {
-            return "\(name(of: host)): \(moving) is still starting a new task; check `docker service ps \(moving)`"
+            return """
+                \(name(of: host)) is waiting for the service \(moving) to start a new task; check `docker service ps \
+                \(moving)`
+                """
         }
         let missing = services.first { $0.labels[TemporarySwarmServiceDrainEdits.pinLabelPrefix + host.id] != nil }?
             .name
         guard host.availability == .active, let missing else {
-            return "\(name(of: host)): bring the host up, or remove it with `docker node rm --force`"
+            return "\(name(of: host)) is not back yet; bring the host up, or remove it with `docker node rm --force`"
         }
-        return "\(name(of: host)): \(missing) has not returned to this host; check `docker service ps \(missing)`"
+        return """
+            on \(name(of: host)), the service \(missing) has not restarted; check `docker service ps \(missing)`
+            """
     }
 }
 

@@ -8,7 +8,7 @@ extension SwarmCluster {
     func stopJob(_ task: SwarmTask, of service: SwarmService, on host: SwarmNode) async throws -> EvictionOutcome {
         guard let containerStopper, !task.containerID.isEmpty else {
             return .denied(
-                message: "the job \(service.name) has only just started on \(host.hostName) and cannot be stopped yet"
+                message: "the job \(service.name) is still starting on \(host.hostName) and cannot be stopped yet"
             )
         }
         try await requireLease()
@@ -16,7 +16,7 @@ extension SwarmCluster {
             try await containerStopper.stop(task.containerID, on: host.hostName, address: host.address)
             return .admitted
         } catch let error as ClusterAPIError {
-            return .denied(message: "cannot stop the job \(service.name) on its host: \(error)")
+            return .denied(message: "the job \(service.name) could not be stopped (\(error))")
         }
     }
 

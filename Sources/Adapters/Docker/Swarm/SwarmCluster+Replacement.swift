@@ -25,7 +25,7 @@ extension SwarmCluster: NodeReplacementAPI {
             }
         }
         if old.passesOnManagerRole {
-            if !new.isManager { copied.append("role manager") }
+            if !new.isManager { copied.append("the manager role") }
             try await moveManagerRole(from: old, named: node, to: new, named: replacementNode)
         }
         return copied

@@ -32,7 +32,7 @@ extension SwarmCluster: RunStateStore {
         let answer = try await api.exchange(.POST, "/configs/create", try config.data)
         if answer.status == 409 { return nil }
         guard answer.isSuccess else {
-            throw ClusterAPIError.unexpected("cannot store the campaign state: \(answer.message)")
+            throw ClusterAPIError.unexpected("cannot store the run state: \(answer.message)")
         }
         for old in try await storedRunStates() where old.number < number {
             _ = try await api.exchange(.DELETE, "/configs/\(old.config["ID"].text)")

@@ -20,7 +20,7 @@ extension SwarmCluster {
         // Evenkeel moves a task by adding a placement constraint to its service. On an active host, this would stop all
         // tasks of the service at once. So the host must be cordoned.
         guard host.availability != .active, !host.isAboutToReopen else {
-            return .denied(message: "\(host.hostName) is not paused")
+            return .denied(message: "\(host.hostName) is still accepting tasks (its availability is not set to pause)")
         }
         // A label on the service records who moves this task. Use the current run, even if another owner cordoned the
         // host.
@@ -39,7 +39,9 @@ extension SwarmCluster {
             if strategy == .stay { return try await stop(service, with: host, for: owner) }
             if strategy == .startFirst, try await isLeavingAnotherHost(service, than: host.id, for: owner) {
                 return .blockedByBudget(
-                    message: "\(service.name) cannot move until its new tasks are running elsewhere"
+                    message: """
+                        waiting for the \(service.name) tasks that were moved earlier to start running
+                        """
                 )
             }
             try await move(service, off: host.id, for: owner, by: strategy)
@@ -114,7 +116,8 @@ extension SwarmCluster {
         // Wait for the host's jobs first, so that the service stays available in the meantime.
         if let job = try await job(on: host) {
             return .blockedByBudget(
-                message: "\(service.name) keeps running until the job \(job.name) has finished on \(host.hostName)"
+                message:
+                    "\(service.name) will not be stopped until the job \(job.name) has finished on \(host.hostName)"
             )
         }
         var staying = [service.id: service]
@@ -128,7 +131,10 @@ extension SwarmCluster {
                 || moveStrategy(of: other, task.id) != .stay
             {
                 return .blockedByBudget(
-                    message: "\(service.name) keeps running until \(other.name) has moved off \(host.hostName)"
+                    message: """
+                        \(service.name) can be stopped only by draining its host, so \(other.name) must first move \
+                        off \(host.hostName)
+                        """
                 )
             }
             // Refuse the drain if a service with local data has an unfinished update. Evenkeel cannot pin that service
@@ -220,7 +226,7 @@ extension SwarmCluster {
         }
         let name = try await read("/services/\(service)").map { SwarmService(json: $0).name } ?? service
         throw ClusterAPIError.denied(
-            "\(name) is still starting its new task, and the old one is still serving: check `docker service ps "
+            "the new task of \(name) is still starting, and the old one is still serving; check `docker service ps "
                 + "\(name)`, then retry"
         )
     }

@@ -73,8 +73,12 @@ package actor AWSCredentialProvider {
         guard let command = profile["credential_process"] ?? (profile.needsLogin ? export : nil) else { return nil }
         let fix =
             profile.needsLogin
-            ? "check that the AWS CLI is installed and you are logged in" : "run the command manually to see why"
-        return try await credentials(by: command, of: "the AWS profile \(profile.name)", fix: fix)
+            ? "check that the AWS CLI is installed and you are logged in" : "run the command manually to see the error"
+        return try await credentials(
+            by: command,
+            of: "could not get credentials for the AWS profile \(profile.name)",
+            fix: fix
+        )
     }
 
     private static let export = "aws configure export-credentials --format process"
@@ -96,7 +100,7 @@ package actor AWSCredentialProvider {
         guard environment["AWS_WEB_IDENTITY_TOKEN_FILE"] != nil else { return nil }
         return try await credentials(
             by: Self.export,
-            of: "the token in AWS_WEB_IDENTITY_TOKEN_FILE",
+            of: "could not exchange the token in AWS_WEB_IDENTITY_TOKEN_FILE for credentials",
             fix: "check that the AWS CLI is installed"
         )
     }

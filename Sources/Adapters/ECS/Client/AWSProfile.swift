@@ -33,8 +33,8 @@ package struct AWSProfile: Hashable, Sendable {
         // with that key set, this is no error.
         guard let named, name != nil || environment["AWS_ACCESS_KEY_ID"] == nil else { return nil }
         throw ClusterAPIError.refused(
-            "\(name == nil ? variable ?? "" : "ecs.profile"): profile \(named) not found in ~/.aws: list profiles "
-                + "with `aws configure list-profiles`"
+            "\(name == nil ? variable ?? "" : "ecs.profile"): profile \u{201C}\(named)\u{201D} not found in ~/.aws; "
+                + "list the available profiles with `aws configure list-profiles`"
         )
     }
 

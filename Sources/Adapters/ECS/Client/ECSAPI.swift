@@ -67,7 +67,7 @@ package struct ECSAPI: Sendable {
                 DebugLog.dropped(error)
                 try Task.checkCancellation()
                 lastError = .unreachable(
-                    "\(endpoint.host() ?? "AWS") does not respond: check that it is reachable, directly or through a proxy"
+                    "\(endpoint.host() ?? "AWS") is not responding: check that it is reachable, directly or through a proxy"
                 )
             }
             if time.now + pause > end { throw lastError }

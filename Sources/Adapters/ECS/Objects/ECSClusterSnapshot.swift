@@ -14,8 +14,6 @@ struct ECSClusterSnapshot: Hashable, Sendable {
     /// The highest number of `awsvpc` tasks ever seen on one host, by instance type and ENI trunking.
     var maxAwsvpcTasksSeen: [String: Int64] = [:]
 
-    func instance(named name: String) -> ContainerInstance? { instances.first { $0.name == name } }
-
     func name(of instance: String?) -> String? {
         instance.flatMap { arn in instances.first { $0.containerInstanceArn == arn }?.name }
     }

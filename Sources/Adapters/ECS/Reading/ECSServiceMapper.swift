@@ -59,7 +59,10 @@ struct ECSServiceMapper {
     private static func deploymentRisk(of service: ECSService) -> EvictionRisk? {
         if service.hasFailedDeployment {
             return .immovable(
-                why: "the last deployment of \(service.serviceName) failed, so ECS starts no new tasks for it",
+                why: """
+                    the last deployment of \(service.serviceName) failed, so ECS is not starting new tasks for the \
+                    service
+                    """,
                 fix: "deploy a working revision, then plan again"
             )
         }
@@ -77,11 +80,12 @@ struct ECSServiceMapper {
         // Suggest percentages that allow one task more or one task less, after the rounding by ECS.
         let suggestedMaximum = ((count + 1) * 100 + count - 1) / count
         let suggestedMinimum = (count - 1) * 100 / count
-        let consequence = count == 1 ? ", which stops its only task before the new one starts" : " or less"
+        let consequence =
+            count == 1 ? " if you accept downtime while the only task is replaced" : " or less"
         return .immovable(
             why:
-                "\(service.serviceName) must keep at least \(minHealthy) and at most \(maxTasks) tasks running "
-                + "(desired count \(count)) during replacement, so no task can ever move off a host",
+                "the deployment settings of \(service.serviceName) (minimum running tasks \(minHealthy), maximum "
+                + "\(maxTasks), desired \(count)) allow ECS neither to stop a task nor to start a replacement",
             fix:
                 "set the service's maximumPercent to \(suggestedMaximum) or more, or its minimumHealthyPercent to \(suggestedMinimum)\(consequence)"
         )

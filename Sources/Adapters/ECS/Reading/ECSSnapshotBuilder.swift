@@ -38,14 +38,14 @@ struct ECSSnapshotBuilder {
         terms.closed = "closed"
         terms.eviction = "move"
         terms.evicted = "moved"
-        terms.requests = "what its task definition requests"
-        terms.daemonPodText = "its service runs on every host and stops last"
-        terms.excludedNodesText = "excluded by its placement constraints"
+        terms.requests = "the resources in its task definition"
+        terms.daemonPodText = "daemon service; it runs on every host and is stopped last"
+        terms.excludedNodesText = "excluded by the task's placement constraints"
         terms.nodeAffinityFix = "change the task's placement constraints, or add a matching instance"
         terms.antiAffinityFix = ", or remove distinctInstance from its placement constraints"
         terms.maxUnavailableFix = "raise minimumHealthyPercent"
         terms.unhealthyPodFix = ""
-        terms.barePodText = "belongs to no service, so nothing restarts it once it stops"
+        terms.barePodText = "is a standalone task, so it is not restarted once it stops"
         terms.barePodFix = "wait for the task to finish, or run it as a service"
         return terms
     }()
@@ -91,7 +91,7 @@ struct ECSSnapshotBuilder {
         if let provider = host.capacityProviderName, state.managedProviders.contains(provider) {
             node.externalMaintenance = NodeMaintenanceByOthers(
                 by: "AWS",
-                marker: "the capacity provider \(provider) manages its own hosts"
+                marker: "AWS manages the instances of the capacity provider \(provider)"
             )
         }
         return node
@@ -113,7 +113,7 @@ struct ECSSnapshotBuilder {
         if let first = elsewhere.first {
             notes.append(
                 .remark(
-                    "\(elsewhere.count.counted("service")) on Fargate, such as \(first): AWS maintains those hosts itself",
+                    "found \(elsewhere.count.counted("service")) on Fargate (for example, \(first)); Fargate hosts are maintained by AWS",
                     fix: "no action is needed for Fargate services",
                     isWarning: false
                 )
@@ -125,7 +125,7 @@ struct ECSSnapshotBuilder {
     private func remark(on service: ECSService) -> SnapshotWarning? {
         guard !service.isDaemon, service.desiredCount > 1, service.limits.least == 0 else { return nil }
         return .remark(
-            "\(service.serviceName) lets all of its tasks stop at once (minimumHealthyPercent 0)",
+            "\(service.serviceName) allows all of its tasks to stop at once (minimumHealthyPercent is 0)",
             fix: "set minimumHealthyPercent to 50 or more, so that ECS keeps some tasks running during a drain",
             isWarning: true
         )
@@ -141,10 +141,12 @@ struct ECSSnapshotBuilder {
         )
         .map { kind, host in
             .remark(
-                "the limit on tasks with their own network interface (awsvpc) is unknown for \(kind), so the plan "
-                    + "assumes \(interfaces.limit(of: host)), the most seen on one host",
+                "the awsvpc task limit for \(kind) instances is unknown, so the plan assumes "
+                    + "\(interfaces.limit(of: host)), the most tasks seen on any one of them",
                 fix:
-                    "set the actual limit on these instances in the attribute \(ContainerInstance.interfacesAttribute)",
+                    """
+                    set the attribute \(ContainerInstance.interfacesAttribute) on these instances to the actual limit
+                    """,
                 isWarning: true
             )
         }
@@ -154,8 +156,8 @@ struct ECSSnapshotBuilder {
     private var managedScalingWarnings: [SnapshotWarning] {
         Set(state.instances.compactMap(\.capacityProviderName)).intersection(state.scalingProviders).map { provider in
             .remark(
-                "the capacity provider \(provider) scales its Auto Scaling group, which may terminate a host left empty for 15 min",
-                fix: "suspend the group's AlarmNotification process during the run",
+                "the capacity provider \(provider) uses managed scaling, so its Auto Scaling group may terminate a drained host that stays empty for 15 min",
+                fix: "suspend the Auto Scaling group's AlarmNotification process during the run",
                 isWarning: true
             )
         }

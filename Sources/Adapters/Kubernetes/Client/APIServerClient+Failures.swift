@@ -10,24 +10,26 @@ extension APIServerClient {
         if let proxy = config.proxy { return proxyFailure(error, URL(string: proxy)?.host() ?? "") }
         switch error {
         case .tls(let tlsError): return await failure(tlsError)
-        case .badURL: return permanentFailure("not a valid URL: set the kubeconfig's server to https://HOST:PORT")
+        case .badURL: return permanentFailure("invalid URL; set `server` in the kubeconfig to https://HOST:PORT")
         case .invalidTLSSettings(let what): return permanentFailure("\(what): fix the kubeconfig")
         default: if let failure = tunnelFailure { return failure }
         }
         switch error {
         case .timeout(let isSent):
-            let line = "\(server): timed out: check that the API server is up and not blocked by a firewall"
+            let line = "\(server): request timed out; check that the API server is up and not blocked by a firewall"
             return RequestFailure(error: .unreachable(line), isRetryable: true, isUnsent: !isSent, isUnanswered: isSent)
         case .unknownHost:
             let name = config.address?.host ?? ""
-            return unreachableFailure("cannot resolve \(name): check the kubeconfig's server and DNS")
+            return unreachableFailure("cannot resolve \(name); check DNS and the server address in the kubeconfig")
         case .notConnected(ECONNREFUSED):
             return unreachableFailure(
-                "connection refused: check the API server's address, and that it is up"
+                "connection refused; check that the API server is up and that its address is correct"
             )
         case .notConnected(let code):
             let reason = code == 0 ? "no connection" : String(cString: strerror(code))
-            return unreachableFailure("\(reason): check the API server's address, and that it is reachable from here")
+            return unreachableFailure(
+                "\(reason); check that the API server's address is correct and reachable from this host"
+            )
         case .connectionLost(_, isFirst: true) where await isClientCertificateRejected:
             return await failure(.clientCertificateRejected)
         case .connectionLost(let code, _) where code != 0:
@@ -41,7 +43,7 @@ extension APIServerClient {
     var credentialsWithheldFailure: RequestFailure {
         RequestFailure(
             error: .refused(
-                "\(server): 401, because the kubeconfig's credentials are only sent over TLS: set the kubeconfig's server to https://HOST:PORT"
+                "\(server): 401 Unauthorized, because credentials are not sent over plain HTTP; set `server` in the kubeconfig to https://HOST:PORT"
             )
         )
     }
@@ -53,16 +55,23 @@ extension APIServerClient {
         case .proxyFailed(407):
             return permanentFailure("the proxy \(proxy) requires credentials: add them to the kubeconfig's proxy-url")
         case .notConnected, .unknownHost:
-            return unreachableFailure("the proxy \(proxy) is unreachable: check proxy-url, and that the proxy is up")
+            return unreachableFailure(
+                """
+                the proxy \(proxy) is unreachable; check that it is up and that proxy-url in the kubeconfig is correct
+                """
+            )
         case .tls:
             return permanentFailure(
-                "TLS failed through the proxy \(proxy): check that the kubeconfig's certificate-authority matches the server"
+                "TLS handshake through the proxy \(proxy) failed; check that certificate-authority in the kubeconfig matches the server"
             )
         case .timeout(true):
-            return noAnswerFailure("timed out through the proxy \(proxy): check that the API server is up")
+            return noAnswerFailure("request through the proxy \(proxy) timed out; check that the API server is up")
         default:
             return noAnswerFailure(
-                "the proxy \(proxy) could not connect: check that the server is up and the proxy may reach it"
+                """
+                the proxy \(proxy) could not connect to the API server: check that the server is up and reachable \
+                from the proxy
+                """
             )
         }
     }
@@ -93,8 +102,8 @@ extension APIServerClient {
         case .hostNameMismatch:
             let name = config.serverName ?? config.address?.host ?? server
             return permanentFailure(
-                "the server certificate is not valid for \(name): set server or tls-server-name in the kubeconfig to "
-                    + "a name in the certificate"
+                "the server certificate is not valid for \(name): in the kubeconfig, set `server` or "
+                    + "`tls-server-name` to a name that the certificate lists"
             )
         case .expired:
             guard let end = await certificateExpiry(), end < time.now else {
@@ -109,10 +118,15 @@ extension APIServerClient {
                 "the server certificate is not signed by the kubeconfig's CA: check certificate-authority in the kubeconfig"
             )
         case .clientCertificateRejected:
-            return permanentFailure("client certificate rejected: renew it, and copy the new kubeconfig")
+            return permanentFailure(
+                "the client certificate was rejected; renew it, then copy the new kubeconfig to this host"
+            )
         case .notTLS:
             return permanentFailure(
-                "not a TLS endpoint: check the port, and whether the kubeconfig's server should use http://"
+                """
+                the server does not speak TLS; check the port and the scheme (http:// or https://) of `server` in the \
+                kubeconfig
+                """
             )
         case .handshakeAborted: return tunnelFailure ?? abortedHandshakeFailure
         case .other(let reason): return permanentFailure("TLS failed: \(reason)")
@@ -123,7 +137,7 @@ extension APIServerClient {
     /// use TLS.
     private var abortedHandshakeFailure: RequestFailure {
         let line =
-            "\(server): connection closed during the TLS handshake: check the port, and whether the server is still starting"
+            "\(server): connection closed during the TLS handshake; the server may still be starting, or the port may be wrong"
         return RequestFailure(error: .unreachable(line), isRetryable: true, isUnsent: true)
     }
 }

@@ -147,7 +147,7 @@ final class APIServerClient: Sendable {
         guard let file = config.tokenFile else { return config.token }
         guard let data = FileManager.default.contents(atPath: file) else {
             throw RequestFailure(
-                error: .refused("\(file): the token file is no longer readable: check that it still exists")
+                error: .refused("cannot read the token file \(file); check that it still exists")
             )
         }
         return String(decoding: data, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)

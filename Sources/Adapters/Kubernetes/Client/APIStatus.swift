@@ -95,13 +95,18 @@ extension APIStatus {
     /// Converts the status to a failure: the message for the user, and whether a retry might help.
     func failure(_ request: APITransport.Request, at server: String) -> RequestFailure {
         let line = "\(server): \(code) for \u{201C}\(request.purpose)\u{201D}: \(message)"
-        if isDenial { return RequestFailure(error: .denied("\(server): cannot \(request.purpose) now: \(message)")) }
+        if isDenial {
+            return RequestFailure(error: .denied("\(server): the request to \(request.purpose) was denied: \(message)"))
+        }
         switch code {
         case 401:
             let fix = "update the kubeconfig with a new token or client certificate"
-            return RequestFailure(error: .refused("\(server): 401, the kubeconfig's credentials were rejected: \(fix)"))
+            return RequestFailure(
+                error: .refused("\(server): the kubeconfig's credentials were rejected (401 Unauthorized); \(fix)")
+            )
         case 403:
-            let fix = Self.rbacFile(for: request.purpose).map { "apply \($0)" } ?? "bind a role that allows it"
+            let fix =
+                Self.rbacFile(for: request.purpose).map { "apply \($0)" } ?? "bind a role that grants this permission"
             return RequestFailure(error: .refused("\(server): 403, cannot \(request.purpose) (\(message)): \(fix)"))
         case 429, 502, 503, 504:
             return RequestFailure(error: .unreachable(line), isRetryable: true, retryAfter: retryAfter)

@@ -32,7 +32,9 @@ enum KubeconfigTLS {
     ) throws -> HTTPOptions.ClientCertificate {
         _ = try certificates(certificate)
         guard X509Certificate.isPrivateKey(pem: key.pem) else {
-            throw ClusterAPIError.refused("\(key.source): contains no PEM private key: copy the kubeconfig again")
+            throw ClusterAPIError.refused(
+                "\(key.source) contains no PEM private key; get a fresh copy of the kubeconfig"
+            )
         }
         return HTTPOptions.ClientCertificate(certificate: certificate.pem, key: key.pem)
     }
@@ -40,7 +42,9 @@ enum KubeconfigTLS {
     private static func certificates(_ material: Kubeconfig.PEMData) throws -> [X509Certificate] {
         let certificates = X509Certificate.all(pem: material.pem)
         guard !certificates.isEmpty else {
-            throw ClusterAPIError.refused("\(material.source): contains no PEM certificate: copy the kubeconfig again")
+            throw ClusterAPIError.refused(
+                "\(material.source) contains no PEM certificate; get a fresh copy of the kubeconfig"
+            )
         }
         return certificates
     }
@@ -51,7 +55,10 @@ enum KubeconfigTLS {
     static func checkExpiry(of config: Kubeconfig, at now: Instant) throws {
         guard let material = config.certificate, let end = try expiry(of: material), end < now else { return }
         throw ClusterAPIError.refused(
-            "\(material.source): the client certificate expired at \(end): renew it, and copy the new kubeconfig"
+            """
+            \(material.source): the client certificate expired at \(end); renew it, then copy the new kubeconfig to \
+            this host
+            """
         )
     }
 

@@ -97,7 +97,10 @@ extension KubernetesClient {
         }
         let server = transport.serverName
         throw ClusterAPIError.unreachable(
-            "\(server): the list of \(kind.plural) expired three times before it was fully read"
+            """
+            \(server): could not list all \(kind.plural) because the pagination (continue) token expired on all three \
+            attempts
+            """
         )
     }
 

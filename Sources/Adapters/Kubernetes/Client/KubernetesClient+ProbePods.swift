@@ -14,7 +14,7 @@ enum OwnPodCreation: Sendable {
 
 extension KubernetesClient: ProbePodAPI {
     private static let missingNamespaceReason =
-        "the namespace \(ProbePodManifest.namespaces.own) is missing: apply docs/rbac.yaml"
+        "the namespace \(ProbePodManifest.namespaces.own) does not exist; apply docs/rbac.yaml to create it"
 
     package func createProbePod(on node: String, sandboxImage: String?) async throws -> ProbePodCreationResult {
         do {
@@ -26,7 +26,7 @@ extension KubernetesClient: ProbePodAPI {
             case .created(let pod): return .created(pod)
             case .noNamespace: return .refused(reason: Self.missingNamespaceReason)
             case .noRight:
-                return .refused(reason: "no permission to create the probe pod: apply the latest docs/rbac.yaml")
+                return .refused(reason: "Evenkeel is not allowed to create it; apply the latest docs/rbac.yaml")
             case .refused(let reason): return .refused(reason: reason)
             }
         } catch let error as ClusterAPIError {
@@ -81,7 +81,7 @@ extension KubernetesClient: ProbePodAPI {
         do {
             return try await kubeletWarning(about: pod, uid: state.uid).map { .failing(reason: $0) } ?? state.status
         } catch let error as ClusterAPIError {
-            return .waiting(reason: "\(reason) (its events cannot be read: \(error))")
+            return .waiting(reason: "\(reason); the pod's events could not be read (\(error))")
         }
     }
 

@@ -11,8 +11,8 @@ extension KubernetesClient: PullPodAPI {
         let (manifests, name) = (PullPodManifest.manifests(for: request), PullPodManifest.name(for: request.node))
         switch try await createFirstAdmitted(of: manifests, named: name, in: namespaces) {
         case .created(let pod): return .created(pod)
-        case .noNamespace: return .refused(reason: "its namespace is missing")
-        case .noRight: return .refused(reason: "no permission to create the pod: apply \(rights)")
+        case .noNamespace: return .refused(reason: "its namespace does not exist")
+        case .noRight: return .refused(reason: "Evenkeel is not allowed to create it; apply \(rights)")
         case .refused(let reason): return .refused(reason: reason)
         }
     }

@@ -148,7 +148,7 @@ extension KubernetesClient {
             let status = try await stream(kind, &version, opened: { failures = 0 }, eventMapper, emit)
             guard let status else { return nil }
             if status.code == 410 {
-                return "\(transport.serverName): resource version too old for the watch of \(kind.plural)"
+                return "\(transport.serverName) ended the watch on \(kind.plural) (resource version too old)"
             }
             throw status.failure(request(kind, version), at: transport.serverName)
         } catch let failure as RequestFailure {

@@ -146,7 +146,7 @@ package final class KubernetesClient: Sendable {
         for version in ["policy/v1", "policy/v1beta1"] where served.contains(version) { return version }
         let server = requester.transport.serverName
         throw ClusterAPIError.unexpected(
-            "\(server) serves no policy API for evictions: check that it is a Kubernetes API server"
+            "\(server) does not serve the policy API that evictions require: check that it is a Kubernetes API server"
         )
     }
 }

@@ -25,7 +25,7 @@ final class LoadBalancerMembership: Sendable {
         if !isNewCordon, nodesOut.withLock({ $0.contains(node) }) { return }
         do { try await balancer.startDraining(node) } catch ClusterAPIError.unexpected(let reason) {
             throw ClusterAPIError.unexpected(
-                "\(reason): fix the command and retry, or put the node back with `evenkeel uncordon \(node)`"
+                "\(reason); fix the command and retry, or return the node to service with `evenkeel uncordon \(node)`"
             )
         }
         // A repeated `out` can let sticky sessions back in.
@@ -40,7 +40,10 @@ final class LoadBalancerMembership: Sendable {
         while try await !balancer.finishDraining(node) {
             guard time.now < deadline, !isCancelled.load(ordering: .relaxed) else {
                 throw NodeStillServingError(
-                    "the load balancer still has connections to \(node): close them, or fix `balancer.idle`"
+                    """
+                    the load balancer still has connections to \(node): close them, or check that the `balancer.idle` \
+                    command is correct
+                    """
                 )
             }
             try await time.sleep(until: time.now + Self.pollInterval)
@@ -59,8 +62,13 @@ final class LoadBalancerMembership: Sendable {
         let isKnown = await tryOrLog { try await balancer.knowsAny(of: nodes) } ?? true
         if isKnown { return nil }
         return .remark(
-            "no load balancer server matches any node, so an unavailable node would still get traffic",
-            fix: "fix `balancer.servers`: `$HOST` is the node name",
+            """
+            no node matches a server name in the load balancer, so traffic would still be sent to nodes that are down
+            """,
+            fix: """
+                correct `balancer.servers` so that it matches the load balancer's server names (`$HOST` expands to the \
+                node name)
+                """,
             isWarning: true
         )
     }

@@ -42,7 +42,7 @@ extension APITransport.Response {
             }
         } catch let error as JSONError {
             let line =
-                "\(server): \u{201C}\(request.purpose)\u{201D} returned \(error): check that it is a Kubernetes API server"
+                "\(server): the request \u{201C}\(request.purpose)\u{201D} returned \(error); check that this is a Kubernetes API server"
             throw RequestFailure(error: .unexpected(line), isRetryable: error.kind == .truncated)
         }
     }

@@ -230,7 +230,12 @@ struct StartFirstMove: Sendable {
             try cursor.object(at: "items") { count = try $0.list { try $0.skip() }.count }
             return count
         }
-        guard let count else { return "Evenkeel cannot list NetworkPolicies (docs/rbac-start-first.yaml)" }
-        return count == 0 ? nil : "its namespace has a NetworkPolicy"
+        guard let count else {
+            return """
+                that could change which NetworkPolicies apply to the pod, and Evenkeel needs \
+                docs/rbac-start-first.yaml to list them
+                """
+        }
+        return count == 0 ? nil : "that could change which of the namespace's NetworkPolicies apply to the pod"
     }
 }

@@ -93,8 +93,8 @@ extension APITransport.Response {
         if isAllowed { return record.recordAllowed(request.purpose) }
         guard record.isDenialTemporary(permission(for: request), at: now) else { return }
         let line =
-            "\(server): \(status) for \u{201C}\(request.purpose)\u{201D}: the API server may be starting, and refuses "
-            + "requests until it has loaded its users and roles"
+            "\(server) returned \(status) for \u{201C}\(request.purpose)\u{201D}; the API server may still be "
+            + "starting and may not have loaded its users and roles yet"
         throw RequestFailure(error: .unreachable(line), isRetryable: true, isTemporaryDenial: true)
     }
 }

@@ -16,7 +16,7 @@ extension KubernetesClient: NodeReplacementAPI {
             // Wait for the node controller to remove the not-ready taint. The controller rewrites the whole list of
             // taints, and would drop the taints that Evenkeel adds now.
             if seen.node.ready, seen.node.taints.contains(where: { $0.key == Self.notReadyKey }) {
-                let line = "\(replacementNode) just became Ready, and the node controller has not caught up yet"
+                let line = "\(replacementNode) has just become Ready; waiting for the node controller to catch up"
                 throw RequestFailure(error: .unreachable(line), isRetryable: true)
             }
             try await self.applyJSONPatch(replacementNode, at: seen.node.resourceVersion, seen.changes(adding: missing))
@@ -96,7 +96,10 @@ extension KubernetesClient: NodeReplacementAPI {
             let saved = DeletedNodeMetadata(try await self.storedConfigMap(DeletedNodeMetadata.name))
             if let traits = saved.traits(of: node) { return traits }
             throw ClusterAPIError.unexpected(
-                "\(node) has no saved metadata, because Evenkeel saves metadata only for nodes that it deleted itself"
+                """
+                no saved labels or taints found for \(node); Evenkeel saves them only when it deletes the Node object \
+                itself
+                """
             )
         }
     }

@@ -8,9 +8,9 @@ extension EvictionRisk {
     static func failedCreation(_ kind: String, _ reason: String) -> EvictionRisk {
         .forbidden(
             why:
-                "its \(kind) cannot create pods right now\(reason.isEmpty ? "" : " (\(reason))"), so evicted pods would not be replaced",
+                "the pod would not be replaced if evicted, because its \(kind) cannot create pods right now\(reason.isEmpty ? "" : " (\(reason))")",
             fix:
-                "find the cause with `kubectl describe \(kind.lowercased())` (usually a quota, an admission policy or the pod template)"
+                "see the details with `kubectl describe \(kind.lowercased())`, and correct the quota, admission policy or pod template that is at fault"
         )
     }
 }
@@ -22,8 +22,8 @@ extension PodTemplate {
         guard hasNodeName else { return nil }
         return .forbidden(
             why:
-                "its template sets spec.nodeName, so the pod is recreated on the same node at once, even if the node is cordoned",
-            fix: "use a nodeSelector instead of nodeName, or scale the workload to 0 for the maintenance"
+                "its template sets spec.nodeName and it would be recreated on the same node despite the cordon",
+            fix: "use a nodeSelector instead of nodeName, or scale the workload to 0 during maintenance"
         )
     }
 }

@@ -140,7 +140,7 @@ extension KubernetesObjectCollector {
             self.reportedServerVersion = try APIServerVersion(json: &server)
         } else if var changed = header.eventObject {
             if header.eventType == "DELETED" {
-                throw start.error("watch output with DELETED events: use a list instead")
+                throw start.error("found `kubectl get --watch` output with DELETED events instead of a list")
             }
             try readDocument(&changed, shared, depth: depth + 1)
         } else if var items = header.deferredItems {

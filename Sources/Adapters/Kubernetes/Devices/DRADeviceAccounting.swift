@@ -76,20 +76,20 @@ struct DRADeviceAccounting {
         let id = use.claim.map { ClaimID(namespace: pod.namespace, name: $0) }
         let template = use.template.map { ClaimID(namespace: pod.namespace, name: $0) }
         guard let claim = id.flatMap({ objects.claims[$0] }) ?? template.flatMap({ objects.templates[$0] }) else {
-            return "its ResourceClaim \(id ?? template ?? pod) was not found"
+            return "ResourceClaim \(id ?? template ?? pod) was not found"
         }
-        if let id, users[id, default: 0] > 1 { return "it shares its ResourceClaim \(id) with other pods" }
-        if let obstacle = claim.uncountableReason { return "its ResourceClaim \(claim.id) \(obstacle)" }
+        if let id, users[id, default: 0] > 1 { return "ResourceClaim \(id) is shared with other pods" }
+        if let obstacle = claim.uncountableReason { return "ResourceClaim \(claim.id) \(obstacle)" }
         for request in claim.requests {
             let held = claim.allocation.first { $0.request == request.name }?.device
             let example = held.flatMap { id in devices[id].map { (id, $0) } }
             if let example, !example.1.isExclusive || example.1.node == nil {
-                return "its device \(example.0.name) from \(example.0.driver) is shared"
+                return "device \(example.0.name) (driver \(example.0.driver)) is shared"
             }
             let known = objects.classes[request.deviceClass]
             guard let filter = DeviceRequestMatcher(known.map { $0.selectors + request.selectors }, example: example)
             else {
-                return "the devices that its ResourceClaim \(claim.id) accepts cannot be determined"
+                return "cannot determine which devices match ResourceClaim \(claim.id)"
             }
             wanted[filterIndex(of: filter, request.deviceClass), default: 0] += request.count
         }

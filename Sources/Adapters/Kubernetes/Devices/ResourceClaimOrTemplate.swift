@@ -50,7 +50,7 @@ struct ResourceClaimOrTemplate: Hashable, Sendable {
 
     /// The reason why Evenkeel cannot count the devices that this claim needs. Nil if it can.
     var uncountableReason: String? {
-        if hasConstraints, requests.reduce(0, { $0 + $1.count }) > 1 { return "requests devices that match each other" }
+        if hasConstraints, requests.reduce(0, { $0 + $1.count }) > 1 { return "has constraints across several devices" }
         return requests.lazy.compactMap(\.uncountableReason).first
     }
 }
@@ -93,7 +93,7 @@ struct DeviceRequest: Hashable, Sendable {
         case "selectors": selectors = try DeviceClass.expressions(&cursor)
         case "count": count = Int64(try cursor.integer(in: 0...1_000_000) ?? 1)
         case "allocationMode": if try cursor.text() == "All" { uncountableReason = "requests all devices on a node" }
-        case "adminAccess": if try cursor.boolean() { uncountableReason = "requests access to devices in use" }
+        case "adminAccess": if try cursor.boolean() { uncountableReason = "requests admin access to devices" }
         case "firstAvailable":
             if try cursor.peek() != .null { uncountableReason = "requests the first available of several device types" }
             try cursor.skip()

@@ -7,12 +7,16 @@ import Support
 extension KubernetesClient: ClusterHealthSource {
     package func healthReport() async throws -> HealthReport {
         var report = HealthReport()
-        try await readSection("the health checks", &report) { try await self.readChecks(&$0) }
-        try await readSection("the deprecated APIs in use, and etcd's size", &report) { report in
+        try await readSection("could not read the API server's health checks", &report) {
+            try await self.readChecks(&$0)
+        }
+        try await readSection("could not read deprecated API usage or the etcd database size", &report) { report in
             (report.deprecated, report.databaseBytes) = try await self.metrics()
         }
-        try await readSection("the nodes' conditions", &report) { $0.conditions = try await self.nodeConditions() }
-        try await readSection("the pods' states", &report) { $0.pods = try await self.podProblems() }
+        try await readSection("could not read node conditions", &report) {
+            $0.conditions = try await self.nodeConditions()
+        }
+        try await readSection("could not read pod statuses", &report) { $0.pods = try await self.podProblems() }
         let link = try await transport.currentClient()
         report.serverCertificateExpiry = await link.certificateExpiry()
         report.clientCertificateExpiry = try await clientCertificateExpiry()

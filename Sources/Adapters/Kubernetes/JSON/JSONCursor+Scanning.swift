@@ -38,7 +38,7 @@ extension JSONCursor {
             if isKnown { return word }
         }
         guard offset < bytes.count else { throw error(.truncated) }
-        throw error("invalid value \(String(decoding: word, as: UTF8.self))")
+        throw error("invalid value \u{201C}\(String(decoding: word, as: UTF8.self))\u{201D}")
     }
 
     /// Skips one value of any kind.

@@ -112,7 +112,7 @@ extension JSONCursor {
 
     mutating func integer() throws -> Int? {
         guard let text = try scalar() else { return nil }
-        guard let value = Int(text) else { throw error("expected an integer, got \(shortened(text))") }
+        guard let value = Int(text) else { throw error("expected an integer, got \u{201C}\(shortened(text))\u{201D}") }
         return value
     }
 

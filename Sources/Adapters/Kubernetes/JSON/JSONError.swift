@@ -21,7 +21,8 @@ struct JSONError: Error, Hashable, CustomStringConvertible {
         let prefix = objectName.map { "\($0): " } ?? ""
         return switch kind {
         case .truncated: "\(prefix)truncated JSON at line \(line) column \(column)"
-        case .unknownOperator(let word): "\(prefix)unknown operator \(word) at line \(line) column \(column)"
+        case .unknownOperator(let word):
+            "\(prefix)unknown operator \u{201C}\(word)\u{201D} at line \(line) column \(column)"
         case .unexpected(let what): "\(prefix)unexpected JSON at line \(line) column \(column): \(what)"
         }
     }

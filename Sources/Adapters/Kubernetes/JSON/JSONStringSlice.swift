@@ -25,10 +25,6 @@ struct JSONStringSlice {
 
     var instant: Instant? { Instant(text: text) }
 
-    static func == (left: JSONStringSlice, right: JSONStringSlice) -> Bool {
-        left.hasEscapes || right.hasEscapes ? left.text == right.text : left.raw.equals(right.raw)
-    }
-
     func `is`(_ name: String) -> Bool {
         hasEscapes ? text == name : raw.count == name.utf8.count && raw.elementsEqual(name.utf8)
     }

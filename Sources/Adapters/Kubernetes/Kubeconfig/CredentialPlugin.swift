@@ -40,10 +40,10 @@ package struct CredentialPlugin: Sendable, Hashable {
         }
         guard let answer else {
             let what = "did not respond within \(timeout.components.seconds) s"
-            throw failure(what, "if it requires a login, \(Self.loginAdvice)")
+            throw failure(what, "if the plugin is waiting for a login, \(Self.loginAdvice)")
         }
         if answer.asksForLogin { throw failure("requires a login", Self.loginAdvice) }
-        if let end = answer.failure { throw failure(end, "run the command manually to see why") }
+        if let end = answer.failure { throw failure(end, "run the plugin manually to check its output") }
         return try credential(in: Array(answer.output.utf8))
     }
 
@@ -127,7 +127,9 @@ extension CredentialPlugin {
         let advice = installHint.map(Self.oneLine).flatMap { $0.isEmpty ? nil : $0 }
         let isFile = command.contains("/")
         let fix = isFile ? "install it at that path, or fix the path" : "install it, or add its directory to PATH"
-        throw RequestFailure(error: .refused("\(kubeconfigPath): \(command) is not installed: \(advice ?? fix)"))
+        throw RequestFailure(
+            error: .refused("\(kubeconfigPath): the credential plugin \(command) is not installed; \(advice ?? fix)")
+        )
     }
 }
 
@@ -155,18 +157,18 @@ extension CredentialPlugin {
             }
         } catch {
             DebugLog.dropped(error)
-            throw failure("did not return an ExecCredential", "run the command manually to see why")
+            throw failure("did not return an ExecCredential", "run the plugin manually to check its output")
         }
         let credential = PluginCredential(fields)
         guard credential.token != nil || credential.certificate != nil else {
-            throw failure("returned no token or client certificate", "run the command manually to see why")
+            throw failure("returned no token or client certificate", "run the plugin manually to check its output")
         }
         return credential
     }
 
     func failure(_ what: String, _ fix: String) -> RequestFailure {
         RequestFailure(
-            error: .refused("\(kubeconfigPath): the credential plugin \(displayName ?? command) \(what): \(fix)")
+            error: .refused("\(kubeconfigPath): the credential plugin \(displayName ?? command) \(what); \(fix)")
         )
     }
 }

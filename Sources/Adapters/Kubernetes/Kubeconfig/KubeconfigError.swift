@@ -27,19 +27,19 @@ package enum KubeconfigError: Error, Hashable, Sendable {
 extension KubeconfigError: CustomStringConvertible {
     package var description: String {
         switch self {
-        case .missing(let path): "\(path): kubeconfig not found: specify one with --kubeconfig or $KUBECONFIG"
+        case .missing(let path): "kubeconfig \(path) not found; specify one with --kubeconfig or $KUBECONFIG"
         case .unreadableFile(let why): why
-        case .invalid(let path, let why): "\(path): \(why); compare the file with a kubeconfig that kubectl accepts"
+        case .invalid(let path, let why): "\(path): \(why); check that kubectl accepts this file as a kubeconfig"
         case .noCurrentContext(let path, let known):
-            "\(path): current-context is not set: choose one with --context (available: \(Self.list(known)))"
+            "\(path): current-context is not set; choose a context with --context (available: \(Self.list(known)))"
         case .unknown(let path, let kind, let name, let known):
             "\(path): \(kind) \u{201C}\(name)\u{201D} not found (available: \(Self.list(known)))"
-        case .unsupported(let path, let what, let instead): "\(path): \(what) is not supported: use \(instead)"
+        case .unsupported(let path, let what, let instead): "\(path): \(what) is not supported; use \(instead)"
         case .unreadable(let path, let file):
-            "\(path): cannot read the referenced file \(file): check that it exists and is readable"
+            "\(path): cannot read the referenced file \(file); check that it exists and is readable"
         case .notSelfContained(let path, let what):
-            "\(path) refers to \(what), but a remote kubeconfig must be self-contained: use the output of `kubectl "
-                + "config view --raw --flatten`"
+            "\(path) refers to \(what), but a kubeconfig read over SSH must be self-contained: use the output of "
+                + "`kubectl config view --raw --flatten`"
         }
     }
 

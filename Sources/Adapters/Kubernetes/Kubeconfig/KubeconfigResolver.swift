@@ -127,7 +127,7 @@ struct KubeconfigResolver {
             throw KubeconfigError.unsupported(
                 configPath,
                 what: "a proxy-url\(kind)",
-                instead: "one that begins with http:// or socks5://"
+                instead: "a URL that begins with http:// or socks5://"
             )
         }
         if scheme != "http", url?.user() != nil {

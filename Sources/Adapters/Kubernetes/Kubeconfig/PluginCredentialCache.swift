@@ -87,7 +87,7 @@ actor PluginCredentialCache {
             DebugLog.dropped(error)
             throw plugin.failure(
                 "returned a client certificate or key that is not valid PEM",
-                "run the command manually to see why"
+                "run the plugin manually to check its output"
             )
         }
         return credential

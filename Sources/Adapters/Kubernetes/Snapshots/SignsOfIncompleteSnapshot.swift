@@ -38,11 +38,11 @@ extension KubernetesObjectCollector {
         }
         if withoutStatus.isEmpty { return }
         let text: LocalizableMessage =
-            "the snapshot does not say whether \(withoutStatus.joined(separator: " and ")) are Ready, so they are assumed to be Ready"
+            "the snapshot has no Ready status for \(withoutStatus.joined(separator: " and ")), so they are assumed to be Ready"
         notes.insert(
             .remark(
                 text,
-                fix: "take the snapshot with `kubectl get … -o json`, which includes their status",
+                fix: "take the snapshot with `kubectl get … -o json`, which includes the status fields",
                 isWarning: true
             )
         )

@@ -44,17 +44,17 @@ extension SnapshotError: CustomStringConvertible {
 
     package var description: String {
         switch self {
-        case .missing(let file): "\(file): no such file: create it with `\(Self.command)`"
+        case .missing(let file): "snapshot \(file) not found; create it with `\(Self.command)`"
         case .emptyFolder(let folder):
-            "\(folder) and its subdirectories have no *.json or *.yaml file: specify a directory that contains a snapshot"
+            "no *.json or *.yaml files found in \(folder) or its subdirectories; specify a directory that contains a snapshot"
         case .empty(let file): "\(file) is empty: create a snapshot with `\(Self.command)`"
-        case .unreadable(let file, let why): "\(file): cannot be read: \(why)"
-        case .malformed(let file, let why): "\(file): \(why): recreate it with `\(Self.command)`"
+        case .unreadable(let file, let why): "cannot read \(file): \(why)"
+        case .malformed(let file, let why): "\(file): \(why); recreate the snapshot with `\(Self.command)`"
         case .tooLarge(let file, let why): "\(file): \(why)"
         case .notObjects(let file): "\(file) contains no Kubernetes objects: create a snapshot with `\(Self.command)`"
         case .format(let format, let file): "\(file): \(format.explanation)"
         case .errorResponse(let message, let file):
-            "\(file) is an API server error response, not a snapshot: \(message.isEmpty ? "a failure" : message)"
+            "\(file) is an API server error response, not a snapshot: \(message.isEmpty ? "no details given" : message)"
         case .severalClusters(let file):
             "\(file) contains objects from multiple clusters (kube-system has several UIDs): pass only one cluster's files"
         case .missingKind(let kind, let file):
@@ -67,12 +67,18 @@ extension SnapshotError.UnsupportedFormat {
     fileprivate var explanation: String {
         switch self {
         case .zstandard:
-            "is compressed with zstd: decompress it first, or pipe it in: `zstd -dc FILE | evenkeel … --snapshot -`"
+            """
+            zstd compression is not supported; decompress the file first, or run `zstd -dc FILE | evenkeel … \
+            --snapshot -`
+            """
         case .zip:
-            "is a password-protected or unsupported zip archive: extract it, and pass the directory"
-        case .table: "is table output: use `-o json` instead"
-        case .describeOutput: "is `kubectl describe` output: use `kubectl get … -o json`"
-        case .webPage: "is a web page, possibly a login page: check where the file came from"
+            """
+            the zip archive is password-protected or in an unsupported format; extract it and pass the directory \
+            instead
+            """
+        case .table: "expected JSON or YAML, found kubectl table output: use `-o json`"
+        case .describeOutput: "expected JSON or YAML, found `kubectl describe` output: use `kubectl get … -o json`"
+        case .webPage: "expected JSON or YAML, found an HTML page (possibly a login page): download the file again"
         }
     }
 }

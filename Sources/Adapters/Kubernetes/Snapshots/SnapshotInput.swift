@@ -47,7 +47,7 @@ enum SnapshotInput {
         do {
             return try Gzip.decompressFile(gzip) { try checkStart($0, of: file) }
         } catch is Gzip.ZlibError {
-            throw SnapshotError.malformed(file: file, why: "is truncated or not valid gzip")
+            throw SnapshotError.malformed(file: file, why: "truncated or invalid gzip data")
         }
     }
 

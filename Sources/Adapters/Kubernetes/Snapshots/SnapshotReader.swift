@@ -95,7 +95,7 @@ package enum SnapshotReader {
         into collector: inout KubernetesObjectCollector,
         unpackDepth: Int = 0
     ) throws {
-        if unpackDepth > 4 { throw SnapshotError.malformed(file: file, why: "has too many nested archives") }
+        if unpackDepth > 4 { throw SnapshotError.malformed(file: file, why: "too many nested archives") }
         let text = bytes.bindMemory(to: UInt8.self)
         func unpacked(_ content: [UInt8]) throws {
             try content.withUnsafeBytes { try read($0, file, into: &collector, unpackDepth: unpackDepth + 1) }
@@ -107,7 +107,7 @@ package enum SnapshotReader {
         case .utf16:
             try InputSizeLimit.largeFile(memoryFactor: 3).check(bytes.count)
             guard let text = TextFileDecoder.decode(Data(bytes)) else {
-                throw SnapshotError.malformed(file: file, why: "is not valid UTF-16")
+                throw SnapshotError.malformed(file: file, why: "not valid UTF-16")
             }
             try unpacked(Array(text.utf8))
         case .gzip: try unpacked(try SnapshotInput.decompressed(bytes, file))
@@ -134,7 +134,10 @@ package enum SnapshotReader {
         cursor.skipTerminalOutput(into: &collector)
         while !cursor.isAtEnd() {
             do { try collector.readDocument(&cursor, shared) } catch is NotKubernetesObjectError {
-                throw SnapshotError.malformed(file: file, why: "unexpected data after the first objects")
+                throw SnapshotError.malformed(
+                    file: file,
+                    why: "the Kubernetes objects are followed by data that is not a Kubernetes object"
+                )
             }
             cursor.skipTerminalOutput(into: &collector)
         }
@@ -165,9 +168,9 @@ package enum SnapshotReader {
         } catch ZipArchive.ReadError.unsupported {
             throw SnapshotError.format(.zip, file: archive)
         } catch is ZipArchive.ReadError {
-            throw SnapshotError.malformed(file: archive, why: "is truncated or not a valid zip archive")
+            throw SnapshotError.malformed(file: archive, why: "truncated or invalid zip archive")
         } catch is TarArchive.MalformedArchiveError {
-            throw SnapshotError.malformed(file: archive, why: "is truncated or not a valid tar archive")
+            throw SnapshotError.malformed(file: archive, why: "truncated or invalid tar archive")
         }
     }
 }

@@ -59,7 +59,7 @@ package enum EtcdGatewayClient {
             timeout: timeout
         )
         guard result.exitCode == 0 else {
-            throw UserError("the etcd member on \(target.node) stopped responding: restore it to service, then retry")
+            throw UserError("the etcd member on \(target.node) stopped responding: bring it back up, then retry")
         }
         return result.output.split(separator: "\n").first.map(String.init)
     }

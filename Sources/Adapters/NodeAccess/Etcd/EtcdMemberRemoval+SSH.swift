@@ -38,12 +38,14 @@ extension EtcdMemberRemoval {
         } catch {
             let details = failures.isEmpty ? "" : " (\(failures.joined(separator: "; ")))"
             throw UserError(
-                "cannot remove the etcd member of \(node.name): \(error)\(details); to remove the member yourself, "
-                    + "add --no-remove-etcd-member"
+                "cannot remove the etcd member for \(node.name): \(error)\(details). Alternatively, add "
+                    + "--no-remove-etcd-member and remove the member yourself"
             )
         }
         if let address = try await removal?.answeringAddress(others) {
-            throw UserError("the etcd member of \(node.name) responds at \(address), so that machine is still running")
+            throw UserError(
+                "the etcd member for \(node.name) still responds at \(address), so the machine is not powered off"
+            )
         }
         return removal
     }
@@ -68,7 +70,9 @@ extension EtcdMemberRemoval {
             // Retry if etcd answers "unhealthy cluster". etcd rejects membership changes with this error for five
             // seconds after a member has reconnected.
             guard problem.contains("unhealthy cluster"), time.now < end else {
-                throw UserError("etcd on \(viaNode) did not remove the member \(member.text): \(problem)")
+                throw UserError(
+                    "\(viaNode) could not remove etcd member \(member.text): \(problem)"
+                )
             }
             try await time.sleep(until: time.now + .seconds(1))
         }
@@ -84,12 +88,12 @@ extension EtcdMemberRemoval {
         }
         switch try answers.first?.outcome.get() {
         case .report(let report):
-            return report.members.contains { $0.id == member.id } ? "the member is still listed" : nil
+            return report.members.contains { $0.id == member.id } ? "the member is still in etcd's member list" : nil
         // Treat "member not found" as success. An earlier attempt might have removed the member, although its response
         // was lost.
         case .failed(let reason): return reason.contains("member not found") ? nil : reason
         case .down(let reason): return reason
-        case .some(.none), nil: return "etcd is no longer on this node"
+        case .some(.none), nil: return "etcd is no longer running on that node"
         }
     }
 }

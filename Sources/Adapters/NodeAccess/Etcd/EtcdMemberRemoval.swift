@@ -22,14 +22,14 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         let withLeader = reports.filter { !$0.value.leader.isEmpty }.sorted { $0.key < $1.key }
         guard let (through, report) = withLeader.first(where: { !$0.value.members.isEmpty }) else {
             throw UnsafeRemovalError(
-                description: "etcd has no leader, and a member can be removed only while a majority is running"
+                description: "etcd has no leader, and removing a member requires quorum"
             )
         }
         guard let member = try Self.member(of: node, in: cluster, report.members) else { return nil }
         let answering = Set(reports.values.map(\.id))
         if answering.contains(member.id) || report.leader == member.id {
             throw UnsafeRemovalError(
-                description: "etcd member \(member.text) is alive, so its machine is still running"
+                description: "etcd member \(member.text) is still active, so its machine is not powered off"
             )
         }
         let voters = report.members.filter { !$0.isLearner && $0.id != member.id }
@@ -39,8 +39,8 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         guard healthy >= needed else {
             throw UnsafeRemovalError(
                 description:
-                    "without \(member.text), etcd has \(voters.count) voting members and needs \(needed) healthy, but "
-                    + "has only \(healthy) confirmed healthy: bring the other members back first"
+                    "without \(member.text), the \(voters.count)-member cluster needs \(needed) healthy for quorum "
+                    + "but has only \(healthy) confirmed healthy; restore the other members first"
             )
         }
         (self.member, self.viaNode, remainingVoters) = (member, through, voters.count)
@@ -72,7 +72,7 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         }
         if candidates.count == 1, !belongsToOtherNode { return first }
         throw UnsafeRemovalError(
-            description: "cannot tell which etcd member belongs to \(node.name): "
+            description: "cannot tell which etcd member belongs to \(node.name); the candidates are "
                 + (Set(byName + byAddress)).map(\.text).sorted().joined(separator: ", ")
         )
     }

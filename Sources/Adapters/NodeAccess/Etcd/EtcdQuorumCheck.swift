@@ -65,7 +65,7 @@ package final class EtcdQuorumCheck: QuorumChecker {
             return nil
         }
         guard let node = leaving.keys.sorted().first(where: isWaived) else { return obstacle }
-        noteOnce("\(node) proceeds under its waiver, although \(obstacle)")
+        noteOnce("\(node): a waiver allows maintenance to continue even though \(obstacle)")
         return nil
     }
 
@@ -236,8 +236,8 @@ extension EtcdQuorumCheck {
             guard let node = leaving?.key else { return nil }
             let reasons = failures(answers).map { "\($0.node): \($0.why)" }.joined(separator: "; ")
             return
-                "could not check the health of any other etcd member (\(reasons)); resolve that, or plan again with "
-                + "--waive \"control-plane-quorum \(node) until DATE: REASON\""
+                "could not check the health of the other etcd members (\(reasons)); resolve the error, or skip this "
+                + "check by planning again with --waive \"control-plane-quorum \(node) until DATE: REASON\""
         }
         let reports = sorted.compactMap { node, answer in
             if case .report(let report) = answer { (node: node, report: report) } else { nil }
@@ -246,7 +246,7 @@ extension EtcdQuorumCheck {
         for (node, answer) in sorted { if case .none = answer { return "etcd is not responding on \(node)" } }
         for (node, report) in reports where report.leader.isEmpty { return "etcd on \(node) has no leader" }
         for (node, report) in reports where report.leader != first.report.leader {
-            return "etcd on \(node) and \(first.node) report different leaders"
+            return "the etcd members on \(node) and \(first.node) report different leaders"
         }
         for (node, report) in reports {
             if let learner = report.members.first(where: { $0.isLearner }) {

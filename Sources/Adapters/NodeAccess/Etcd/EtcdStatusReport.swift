@@ -86,7 +86,7 @@ package struct EtcdStatusReport: Hashable, Sendable {
         members = (list.members ?? []).map { member in
             Member(
                 id: Self.hexadecimal(member.ID),
-                name: member.name.flatMap { $0.isEmpty ? nil : $0 } ?? "a member that has not started",
+                name: member.name.flatMap { $0.isEmpty ? nil : $0 } ?? "<not started>",
                 isLearner: member.isLearner ?? false,
                 addresses: (member.peerURLs ?? []).compactMap { URL(string: $0)?.host(percentEncoded: false) },
                 clientAddresses: (member.clientURLs ?? []).compactMap(Self.address),

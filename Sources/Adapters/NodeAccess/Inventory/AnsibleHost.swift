@@ -21,7 +21,7 @@ package struct AnsibleHost: Sendable {
     private static let aliasVariables = ["ip", "ip6", "access_ip", "access_ip6", "kube_override_hostname"]
     private static let sshConnections = ["ssh", "smart", "paramiko", "paramiko_ssh"]
     private static let passwordNotes = [
-        (["ansible_password", "ansible_ssh_pass", "ansible_ssh_password"], "Evenkeel logs in with a key"),
+        (["ansible_password", "ansible_ssh_pass", "ansible_ssh_password"], "Evenkeel logs in with an SSH key instead"),
         (
             ["ansible_become_password", "ansible_become_pass", "ansible_sudo_pass"],
             "put the password in a file, and set ssh.sudoPasswordFile"
@@ -34,20 +34,20 @@ package struct AnsibleHost: Sendable {
         let connection = variables["ansible_connection"].flatMap(Self.text)?.split(separator: ".").last ?? "ssh"
         guard Self.sshConnections.contains(String(connection)) else {
             usesSSH = false
-            notes.append("ansible_connection is \(connection), but Evenkeel uses SSH, as for the other hosts")
+            notes.append("ansible_connection is \(connection), but Evenkeel connects to every host over SSH")
             return
         }
         let host = value(["ansible_ssh_host", "ansible_host"], in: variables, "is not a host name or address") {
             Self.isWord($0, without: "@/") ? $0 : nil
         }
-        let port = value(["ansible_ssh_port", "ansible_port"], in: variables, "is not a port") { text in
+        let port = value(["ansible_ssh_port", "ansible_port"], in: variables, "is not a valid port number") { text in
             Int(text).flatMap { (1...65_535).contains($0) ? $0 : nil }
         }
         let user = value(["ansible_ssh_user", "ansible_user"], in: variables, "is not a plain user name") {
             Self.isWord($0, without: "@:") ? $0 : nil
         }
         let keys = ["ansible_ssh_private_key_file", "ansible_private_key_file"]
-        let identity = value(keys, in: variables, "is not a file on this host", Self.keyFile)
+        let identity = value(keys, in: variables, "does not point to a file on this host", Self.keyFile)
         let jump = jumpHosts(in: variables)
         ssh = NodeSSHSettings(host: host, port: port, user: user, identity: identity, jump: jump)
         for (names, advice) in Self.passwordNotes {
@@ -83,7 +83,7 @@ package struct AnsibleHost: Sendable {
         } else {
             reason = problem
         }
-        notes.append("\(name) is ignored: it \(reason)")
+        notes.append("\(name) is ignored on hosts where it \(reason)")
         return nil
     }
 
@@ -93,7 +93,8 @@ package struct AnsibleHost: Sendable {
             let text = variables[name].flatMap(Self.text) ?? ""
             return text.contains("-J") || text.lowercased().contains("proxy")
         }
-        return value(names, in: variables, "uses a proxy other than ProxyJump: use --jump") { text -> [String]? in
+        return value(names, in: variables, "configures a proxy other than ProxyJump; use --jump instead") {
+            text -> [String]? in
             guard !text.lowercased().contains("proxycommand"),
                 let list = text.firstMatch(of: /(?:-J *|(?i:ProxyJump)[ =]+)["']?([^\s"']+)/)?.1
             else { return nil }

@@ -21,7 +21,7 @@ package struct AnsibleInventory: Sendable {
     package static func read(_ path: String) async throws -> AnsibleInventory {
         var isFolder: ObjCBool = false
         guard path == "-" || FileManager.default.fileExists(atPath: path, isDirectory: &isFolder) else {
-            throw UserError("\(path): inventory not found: check --inventory", isUsageError: true)
+            throw UserError("inventory \(path) not found; check the path passed to --inventory", isUsageError: true)
         }
         let data = isFolder.boolValue ? nil : try UserSpecifiedFileReader.contents(of: path, takesInput: true)
         if let text = data.flatMap({ TextFileDecoder.decode($0) }), let listed = AnsibleInventory(listing: text) {
@@ -29,7 +29,9 @@ package struct AnsibleInventory: Sendable {
         }
         if path == "-" {
             throw UserError(
-                "--inventory -: standard input is not the output of `\(program) --list`",
+                """
+                `--inventory -` reads standard input, but the input is not the output of `\(program) --list`
+                """,
                 isUsageError: true
             )
         }
@@ -67,7 +69,10 @@ package struct AnsibleInventory: Sendable {
         else {
             throw UserError(
                 messages.contains("vault secret")
-                    ? "\(path) has encrypted files: set ANSIBLE_VAULT_PASSWORD_FILE to the vault password file"
+                    ? """
+                    the inventory \(path) uses Vault-encrypted data: set ANSIBLE_VAULT_PASSWORD_FILE to the path \
+                    of the vault password file
+                    """
                     : "Ansible cannot parse \(path) as an inventory: run `\(command)` to see why"
             )
         }

@@ -61,8 +61,8 @@ struct HostKeyPolicies {
 
     private static func noKnownHosts(_ file: String) -> UserError {
         UserError(
-            "\(file): known_hosts file not found: create one with ssh-keyscan and verify the keys, or trust the "
-                + "current keys with --accept-new-host-keys"
+            "known_hosts file \(file) not found; create it with ssh-keyscan and verify the host keys, or pass "
+                + "--accept-new-host-keys to trust the keys that the nodes present"
         )
     }
 }

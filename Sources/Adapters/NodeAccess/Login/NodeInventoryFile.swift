@@ -24,16 +24,17 @@ package enum NodeInventoryFile {
             if name.isEmpty { continue }
             if name.contains(where: { "[],;=".contains($0) }) || name.hasSuffix(":") {
                 throw UserError(
-                    "\(path):\(index + 1): `\(name)` is not a host name or address. For an Ansible inventory, create "
-                        + "the list with `ansible all -i \(ShellQuoting.quoted(path)) --list-hosts | tail -n +2 > "
-                        + "hosts`. For cluster nodes, `evenkeel init --inventory \(ShellQuoting.quoted(path))` also imports their addresses and users"
+                    "\(path):\(index + 1): `\(name)` is not a host name or address. If this is an Ansible inventory, "
+                        + "convert it with `ansible all -i \(ShellQuoting.quoted(path)) --list-hosts | tail -n +2 > "
+                        + "hosts`, or import the addresses and users of cluster nodes with `evenkeel init --inventory "
+                        + "\(ShellQuoting.quoted(path))`"
                 )
             }
             let hasPort = name.count { $0 == ":" } == 1
             if hasPort || name.contains(where: { $0.isWhitespace || $0 == "@" || $0 == "/" || $0 == "\0" }) {
                 throw UserError(
-                    "\(path):\(index + 1): `\(name)` is not a host name or address: list one per line; set the user "
-                        + "and port with options or in the ssh config"
+                    "\(path):\(index + 1): `\(name)` is not a host name or address; list one host per line, and set "
+                        + "the user and port with command-line options or in your SSH config"
                 )
             }
             if seen.insert(name).inserted { names.append(name) }

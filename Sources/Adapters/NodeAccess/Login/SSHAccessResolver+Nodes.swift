@@ -22,7 +22,12 @@ extension SSHAccessResolver {
         for name in names.sorted() {
             guard let node = cluster.node(name) else {
                 let known = cluster.nodes.map(\.name).sorted().prefix(8).joined(separator: ", ")
-                throw UserError("\(section): via: the cluster has no node `\(name)`: fix the name (\(known))")
+                throw UserError(
+                    """
+                    \(section): `via` refers to node `\(name)`, which is not in the cluster (its nodes include \
+                    \(known))
+                    """
+                )
             }
             targets[name] = target(of: node)
         }

@@ -58,17 +58,20 @@ package struct SSHAccessResolver: Sendable {
         if let named = file, named != "none", !FileManager.default.fileExists(atPath: named) {
             // A missing SSH configuration file is an error, except for `~/.ssh/config`, which many users do not have.
             guard named == "\(HomeFolder.path)/.ssh/config" else {
-                throw UserError("\(named): ssh config not found: check ssh.config")
+                throw UserError("SSH config file \(named) not found; check ssh.config in Evenkeel's config file")
             }
             file = "none"
         }
         do { config = try SSHConfig(file: file, environment) } catch { throw UserError("\(error)") }
         try HostKeyPolicies(settings.ssh, flags).checkExplicitFileExists()
         if let key = flags.identity, !FileManager.default.fileExists(atPath: key) {
-            throw UserError("\(key): private key not found: check --identity")
+            throw UserError("private key \(key) not found; check the path passed to --identity")
         }
         if let invalid = flags.jumps.first(where: { SSHJumpHost($0) == nil }) {
-            throw UserError("--jump \(invalid): invalid host: use [USER@]HOST[:PORT]", isUsageError: true)
+            throw UserError(
+                "invalid --jump host \u{201C}\(invalid)\u{201D}: use the form [USER@]HOST[:PORT]",
+                isUsageError: true
+            )
         }
     }
 
@@ -121,7 +124,10 @@ package struct SSHAccessResolver: Sendable {
     ///   - key: the name of the setting, for error messages.
     package mutating func gateway(_ text: String, of key: String = "kubernetes.via") throws -> NodeSSHTarget {
         guard let named = SSHJumpHost(text) else {
-            throw UserError("\(key) \(text): invalid node: use [USER@]NODE[:PORT]", isUsageError: true)
+            throw UserError(
+                "invalid \(key) value \u{201C}\(text)\u{201D}: use the form [USER@]NODE[:PORT]",
+                isUsageError: true
+            )
         }
         var target = target(named.host)
         if let port = named.port { target.ssh.port = port }
@@ -156,7 +162,7 @@ package struct SSHAccessResolver: Sendable {
     /// settings have an error.
     package func optionalRoutes(to nodes: [Node]) async -> [String: SSHNodeShell.Options.NodeSSHRoute] {
         let ask = ask.map { _ -> SSHCredentialLoader.PassphrasePrompt in
-            { what in try passphrases.answer(to: what) { throw UserError("the \(what) was not entered") } }
+            { what in try passphrases.answer(to: what) { throw UserError("no \(what) was entered") } }
         }
         var keys = SSHCredentialLoader(settings.ssh, agentSocket: agentSocket, ask: ask)
         var (resolver, policies) = (self, HostKeyPolicies(settings.ssh, flags))

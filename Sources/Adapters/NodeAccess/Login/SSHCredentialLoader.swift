@@ -72,7 +72,7 @@ struct SSHCredentialLoader {
         if isNamed, let first = paths.first { return .privateKeyFile(path: first, passphrase: nil) }
         let folder = paths.first.map { URL(filePath: $0).deletingLastPathComponent().path } ?? "~/.ssh"
         throw UserError(
-            "no SSH key found in \(folder) or in an agent: specify one with --identity FILE"
+            "no SSH key found in \(folder) or in an SSH agent; specify a key with --identity FILE"
         )
     }
 
@@ -117,7 +117,7 @@ struct SSHCredentialLoader {
         guard keyInfo.isEncrypted, mayAskForPassphrase, let ask else {
             return .privateKeyFile(path: path, passphrase: nil)
         }
-        do { return .privateKey(try await SSHPrivateKey.load(path) { try ask("passphrase of \($0)") }) } catch {
+        do { return .privateKey(try await SSHPrivateKey.load(path) { try ask("passphrase for \($0)") }) } catch {
             throw (error as? SSHError).map { UserError("\($0)") } ?? error
         }
     }

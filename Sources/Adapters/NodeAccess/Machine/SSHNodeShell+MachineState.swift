@@ -7,7 +7,7 @@ import Support
 
 extension SSHNodeShell: MachineInspector {
     package func recordPodSettings(of job: NodePlaybookSteps) async throws {
-        let script = Self.script("record_pod_settings", "record the settings of pods", job)
+        let script = Self.script("record_pod_settings", "record pod settings", job)
         _ = try await output(of: script.step, on: job.target, script.variables)
     }
 
@@ -20,11 +20,11 @@ extension SSHNodeShell: MachineInspector {
             if case .unknown(_, hasBegun: false) = end {
                 "check that \(job.target.ssh.user) can run commands on the node, including with sudo"
             } else {
-                "resolve that error, check that /var/lib (or the home directory, without root) is writable and has free space"
+                "check that /var/lib (for a non-root user, the home directory) is writable and has free space"
             }
         throw UserError(
-            "cannot record the state of \(job.target.node) before its steps (\(failure): "
-                + "\(lines.last ?? "no output")): \(fix), then resume"
+            "cannot record the state of \(job.target.node) before running the playbook (\(failure): "
+                + "\(lines.last ?? "no output")); \(fix), then resume"
         )
     }
 
@@ -39,7 +39,7 @@ extension SSHNodeShell: MachineInspector {
     private func compare(with call: String, _ job: NodePlaybookSteps, _ node: Node?) async throws -> MachineComparison?
     {
         // A machine with a record had systemd. If systemd is gone, the comparison must show that loss.
-        let script = Self.script(call, "compare the machine", job, node, needsSystemd: false)
+        let script = Self.script(call, "read the machine's state", job, node, needsSystemd: false)
         let lines = try await output(of: script.step, on: job.target, script.variables)
             .split(whereSeparator: \.isNewline).map(String.init)
         return lines.contains("compared") ? MachineComparison(lines: lines, scripts: job.steps.compactMap(\.run)) : nil
@@ -91,7 +91,7 @@ extension SSHNodeShell: MachineInspector {
     /// Removes old kernels, a kernel that was only installed ahead, and the directory of `library/way-back.sh`.
     package func cleanUpAfterUpdates(of job: NodePlaybookSteps) async throws {
         let script = MachineScript(
-            "clean up after the updates",
+            "clean up after updates",
             "clean_up_after_updates; end_install_ahead",
             from: .wayBack,
             needsSystemd: false,

@@ -122,9 +122,18 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
 
     private static func lostSettings(in json: String) -> [Finding] {
         guard let check = KeptSettingsCheck(json: json) else {
-            let text = "cannot tell which settings an upgrade would discard: the node's response is incomplete"
+            let text =
+                """
+                could not check whether kubeadm would discard local configuration changes during the upgrade, because \
+                the check returned incomplete output
+                """
             return [
-                Finding(.unknown, code: "kubeadm/settings", text, fix: "see `evenkeel doctor --ssh`, then plan again")
+                Finding(
+                    .unknown,
+                    code: "kubeadm/settings",
+                    text,
+                    fix: "run `evenkeel doctor --ssh` to find the cause, then plan again"
+                )
             ]
         }
         return check.findings().map {
@@ -132,7 +141,7 @@ package struct PlaybookPreflightResult: Hashable, Sendable {
         }
     }
 
-    static let defaultFix = "resolve this on the node, then retry"
+    static let defaultFix = "investigate this failure on the node, then retry"
     /// The maximum length, in characters, of a text from a preflight script. Longer texts are cut.
     private static let maxLength = 2_000
 }

@@ -65,7 +65,7 @@ extension SSHNodeShell {
             if job.readsBootTime { result.observation.boot = await lastBoot(of: job) }
         } catch {
             try Task.checkCancellation()
-            let fix = "see `evenkeel doctor --ssh`, then plan again"
+            let fix = "run `evenkeel doctor --ssh` to diagnose, then plan again"
             result.add(.init(.unknown, code: "ssh", redacted("the checks were aborted: \(error)"), fix: fix))
         }
         return result
@@ -97,9 +97,13 @@ extension SSHNodeShell {
     ) async throws {
         guard job.steps.contains(where: \.reboot) else { return }
         do { try await logInWithoutControlMaster(to: job.target) } catch let error as SSHError {
-            let text = "login works only through your ControlMaster, which the reboot will close: \(error)"
+            let text =
+                """
+                Evenkeel would be unable to reconnect after the reboot, because only your existing ControlMaster \
+                connection works and a new SSH login failed (\(error))
+                """
             let fix =
-                "give Evenkeel a key or a Kerberos ticket, or run Evenkeel in a terminal so it can prompt for the password"
+                "provide an SSH key or a Kerberos ticket, or run Evenkeel in a terminal to be prompted for the password"
             result.add(.init(.problem, code: "login-after-reboot", redacted(text), fix: fix))
         }
     }
@@ -157,12 +161,19 @@ extension SSHNodeShell {
         let name = lines.last { $0.hasPrefix("system ") }.map { String($0.dropFirst("system ".count)) } ?? ""
         if checksSystem, !job.requires.allows(system: name) {
             let wanted = job.requires.systems.map(\.rawValue).joined(separator: " or ")
-            let text = "the playbook is for \(wanted), but the machine runs \(name)"
-            return result.add(.init(.problem, code: "systems", text, fix: "use a playbook for that system"))
+            let text = "the playbook supports only \(wanted), but the machine runs \(name)"
+            return result.add(
+                .init(
+                    .problem,
+                    code: "systems",
+                    text,
+                    fix: "use a playbook that supports the machine's operating system"
+                )
+            )
         }
         let owner = location == .node ? "the machine" : "this host"
         for (index, names) in programs.enumerated() where lines.contains("missing \(index)") {
-            let text = "the playbook needs \(names.joined(separator: " or ")), which \(owner) does not have"
+            let text = "the playbook requires \(names.joined(separator: " or ")), which is not installed on \(owner)"
             result.add(
                 .init(
                     .problem,
@@ -194,7 +205,12 @@ extension SSHNodeShell {
         do { links = try await makeUploadPreview(for: job) } catch let problem as UploadError {
             let text = redacted("cannot upload a playbook file: \(problem)")
             return result.add(
-                .init(.problem, code: "upload", text, fix: "fix the file or its input, then plan again")
+                .init(
+                    .problem,
+                    code: "upload",
+                    text,
+                    fix: "correct the playbook's upload, the file or the input that it uses, then plan again"
+                )
             )
         }
         for round in job.variablesPerVersion {
@@ -221,13 +237,20 @@ extension SSHNodeShell {
         let code = PlaybookPreflightResult.code(ofCheck: check.name)
         if tail.isTruncated {
             result.add(
-                .init(.unknown, code: code, "\(title) prints too much", fix: "keep the check's output under 1 MiB")
+                .init(
+                    .unknown,
+                    code: code,
+                    "\(title) produced too much output",
+                    fix: "keep the check's output under 1 MiB"
+                )
             )
         }
         guard let failure = end.failure(limit: check.timeout) else { return }
         let text = "\(title) failed: \(lastLine.map { "\($0) (\(failure))" } ?? failure)"
         if case .unknown = end {
-            return result.add(.init(.unknown, code: code, text, fix: "see `evenkeel doctor --ssh`, then plan again"))
+            return result.add(
+                .init(.unknown, code: code, text, fix: "run `evenkeel doctor --ssh` to diagnose, then plan again")
+            )
         }
         guard case .exited(_, let elapsed) = end, elapsed < check.timeout else {
             return result.add(.init(.unknown, code: code, text, fix: "find out why the check hangs, then plan again"))
@@ -263,7 +286,7 @@ extension SSHNodeShell {
 extension PlaybookPreflightResult.Finding {
     /// The finding for a failure of the playbook's `needed` script.
     package static func neededFailed(_ reason: String) -> Self {
-        let text = "cannot tell whether the node needs maintenance: \(reason)"
+        let text = "the playbook's `needed` script could not determine whether the node needs maintenance: \(reason)"
         return Self(.unknown, code: "needed", text, fix: PlaybookPreflightResult.defaultFix)
     }
 }

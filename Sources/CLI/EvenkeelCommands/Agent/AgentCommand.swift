@@ -11,13 +11,17 @@ import Support
 struct AgentCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "agent",
-        abstract: "Execute signed orders at an air-gapped site and report back.",
+        abstract: "Run signed maintenance orders at an air-gapped site and report the results.",
         discussion: """
-            The agent fetches orders from a directory or a Git branch and accepts no inbound connections. It verifies \
-            the signatures, cluster, serial number and dates, then runs the plan like `evenkeel run`. `orders` in the \
-            config file defines who may sign. Run the agent as a service, or from a timer with --once. With \
-            `deadMachines`, it also releases pods stuck on powered-off machines. As a service, it also measures the \
-            SLOs in `objectives`, like `evenkeel watch`.
+            The agent runs orders, which are signed requests for maintenance. It fetches them from a directory or a \
+            Git branch and accepts no inbound connections. It verifies each order's signatures, target cluster, serial \
+            number and validity period, then runs the order's plan as `evenkeel run` does. The `orders` section of the \
+            config file defines who may sign.
+
+            Run the agent as a service, or from a timer with --once. As a service, it also measures the SLOs in \
+            `objectives`, as `evenkeel watch` does.
+
+            If `deadMachines` is set, the agent force-deletes pods stuck on powered-off machines.
 
               evenkeel agent --config /etc/evenkeel/evenkeel.yaml
               evenkeel agent --once
@@ -29,7 +33,7 @@ struct AgentCommand: AsyncParsableCommand {
     @Flag(help: "Poll for orders once, run them, report, and exit.")
     var once = false
 
-    @Flag(help: "Trust this host's clock, even if it previously showed a later time.")
+    @Flag(help: "Trust this host's clock even if it has gone backward.")
     var trustClock = false
 
     @Flag(help: .hidden)
@@ -59,7 +63,7 @@ struct AgentCommand: AsyncParsableCommand {
             let health = AgentHealthMonitor(clusterOptions: clusterOptions, agent: agent, time: MonotonicWallClock())
             try await untilSignalled([{ try await poll(every: interval, agent) }, machines.watch, health.watch]) {
                 Console.printNote(
-                    "evenkeel: checking for orders every \(DurationFormatter.text(interval)); press Ctrl-C to stop"
+                    "evenkeel: polling for orders every \(DurationFormatter.text(interval)); press Ctrl-C to stop"
                 )
             }
         }
@@ -111,7 +115,7 @@ struct AgentCommand: AsyncParsableCommand {
         let orders = settings.remoteAgent
         guard let from = orders.source, orders.signersFile != nil else {
             throw CommandError(
-                "\(clusterOptions.settingsFileName): `orders.from` and `orders.signers` are missing: set the order source and the allowed signers",
+                "\(clusterOptions.settingsFileName): the agent requires both `orders.from` (where to fetch orders) and `orders.signers` (who may sign them)",
                 code: .usage
             )
         }
@@ -166,7 +170,9 @@ struct AgentCommand: AsyncParsableCommand {
         _ settings: Settings
     ) async throws -> ClusterStatusCachedByAgent {
         guard let identity = try await backend.identity() else {
-            throw CommandError("cannot identify the cluster: allow `get` on the kube-system namespace")
+            throw CommandError(
+                "cannot identify the cluster; grant the agent `get` permission on the kube-system namespace"
+            )
         }
         return ClusterStatusCachedByAgent(
             name: settings.cluster ?? backend.clusterName,

@@ -19,7 +19,7 @@ struct AgentHealthMonitor {
         while true {
             do { try await record() } catch {
                 try Task.checkCancellation()
-                Console.printNote("evenkeel: cannot measure health: \(error); retrying")
+                Console.printNote("evenkeel: cannot monitor workload health: \(error); retrying")
                 try await time.sleep(until: time.now + Self.retryInterval)
             }
             try await time.sleep(until: time.now + Self.checkInterval)

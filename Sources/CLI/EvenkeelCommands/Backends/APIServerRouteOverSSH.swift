@@ -57,7 +57,7 @@ final class APIServerRouteOverSSH: APIServerRoute {
         let (path, text) = try await shell.text(ofFirst: files, on: target)
         let config = try Kubeconfig.read(text: text, from: "\(path) on \(target.node)", context: context)
         guard let address = config.address else {
-            throw ClusterAPIError.refused("\(path) on \(target.node): server is not a valid URL")
+            throw ClusterAPIError.refused("\(path) on \(target.node): `server` is not a valid URL")
         }
         let failure = LastTunnelFailure()
         let forwarding = try await shell.forward(through: target, to: address.host, port: address.port) {
@@ -121,10 +121,11 @@ final class LastTunnelFailure: Sendable {
         switch error {
         case SSHError.forwardingRefused(_, let address, let reason):
             line =
-                "the node cannot connect to \(address) (\(reason)): check that the API server is up and that the "
-                + "node's sshd_config enables AllowTcpForwarding"
+                "cannot reach \(address) through the SSH tunnel (\(reason)); check that the API server is up and that "
+                + "AllowTcpForwarding is enabled in sshd_config on the tunnel's node"
         case SSHError.timedOut(_, _, let limit):
-            line = "the node's connection to the API server timed out after \(DurationFormatter.text(limit))"
+            line =
+                "timed out after \(DurationFormatter.text(limit)) connecting to the API server through the SSH tunnel"
         default: line = "\(error)"
         }
         text.withLock { $0 = line }

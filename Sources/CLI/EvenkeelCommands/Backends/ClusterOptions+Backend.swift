@@ -42,7 +42,7 @@ extension ClusterOptions {
         // Report a switch to another route only during the first connection. Later notes would disturb the progress
         // output.
         let note: @Sendable (String) -> Void = { reason in
-            if isConnecting.isRaised { Console.printNote("note: \(reason); trying another route") }
+            if isConnecting.isRaised { Console.printNote("note: \(reason); trying another route to the API server") }
         }
         if let swarm = swarm(settings) {
             return try await connect(swarm, settings, access: access, passedOver: note)
@@ -119,7 +119,10 @@ extension ClusterOptions {
         var config = loaded
         if config.skipsVerification {
             Console.printNote(
-                "warning: \(path) skips TLS verification for \(config.server), so the server could be impersonated"
+                """
+                warning: \(path) disables TLS verification for \(config.server), so the server's identity is not \
+                checked
+                """
             )
         }
         if config.proxy == nil, let server = URL(string: config.server) {

@@ -22,13 +22,13 @@ extension ClusterOptions {
             ecs.region ?? (own?.count == 6 ? own.map { String($0[3]) } : nil) ?? environment["AWS_REGION"]
             ?? environment["AWS_DEFAULT_REGION"] ?? profile?["region"]
         guard let region else {
-            throw CommandError("ecs.region is missing, and neither AWS_REGION nor the profile sets a region")
+            throw CommandError("no AWS region is set; set ecs.region, AWS_REGION, or a region in the AWS profile")
         }
         let written =
             ecs.endpoint ?? environment["AWS_ENDPOINT_URL_ECS"] ?? environment["AWS_ENDPOINT_URL"]
             ?? profile?["endpoint_url"] ?? AWSRegion.endpoint(of: "ecs", in: region)
         guard let endpoint = URL(string: written), endpoint.host() != nil else {
-            throw CommandError("ecs.endpoint: \(written) is not a URL: write it as https://HOST")
+            throw CommandError("ecs.endpoint: \u{201C}\(written)\u{201D} is not a valid URL; use the form https://HOST")
         }
         let transport = AWSHTTPTransport(caFile: settings.caFile)
         let identity = AWSCredentialProvider(

@@ -12,13 +12,13 @@ enum GzipFileDecompressor {
         do {
             return try data.withUnsafeBytes { bytes in
                 try Gzip.decompressFile(bytes, limit: .largeFile(memoryFactor: 4)) { start in
-                    if start.contains(0) { throw UserError("\(file): is not a text file: check the path") }
+                    if start.contains(0) { throw UserError("\(file) is not a text file: check the path") }
                 }
             }
         } catch let error as InputSizeLimit.ExceededError {
             throw UserError("\(file): \(error)")
         } catch is Gzip.ZlibError {
-            throw UserError("\(file): is truncated or not valid gzip: copy it again")
+            throw UserError("\(file) contains truncated or invalid gzip data; copy the file again")
         }
     }
 }

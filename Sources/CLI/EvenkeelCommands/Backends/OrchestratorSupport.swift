@@ -47,12 +47,12 @@ extension ClusterOptions {
         case .replace where other == .swarm: return
         case .replace:
             throw CommandError(
-                "`plan replace` is for Kubernetes and Docker Swarm, and this cluster \(other.clusterPhrase): use `evenkeel drain`",
+                "`plan replace` supports only Kubernetes and Docker Swarm, but this cluster \(other.clusterPhrase); use `evenkeel drain` instead",
                 code: .usage
             )
         case .upgrade:
             throw CommandError(
-                "`plan upgrade` is for Kubernetes, and this cluster \(other.clusterPhrase): use `evenkeel plan maintenance`",
+                "`plan upgrade` supports only Kubernetes, but this cluster \(other.clusterPhrase); use `evenkeel plan maintenance` instead",
                 code: .usage
             )
         }

@@ -52,7 +52,7 @@ struct ScriptBasedLoadBalancerClient: NodeLoadBalancer {
 
     private func require(_ script: String, _ key: String, _ host: String) async throws {
         guard let failure = try await failure(of: script, host) else { return }
-        throw ClusterAPIError.unexpected("balancer.\(key) for \(host): \(failure)")
+        throw ClusterAPIError.unexpected("the balancer.\(key) command failed for \(host): \(failure)")
     }
 
     /// True if every load balancer in the settings knows at least one of these hosts.

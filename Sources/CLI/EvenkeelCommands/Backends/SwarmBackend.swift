@@ -39,7 +39,7 @@ extension ClusterOptions {
         _ access: SSHAccessResolver?
     ) async throws -> [any DockerEngineConnector] {
         if !swarm.isConfigured {
-            throw CommandError("--swarm-via: no manager given: write it as m1,m2,m3", code: .usage)
+            throw CommandError("--swarm-via requires at least one manager, for example m1,m2,m3", code: .usage)
         }
         if let socket = swarm.socket { return [LocalDockerEngine(socket: socket)] }
         var access = try access ?? SSHAccessResolver(settings, self)

@@ -5,7 +5,7 @@ import Support
 struct BoardCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "board",
-        abstract: "Serve a live dashboard for a run, and its report when it ends.",
+        abstract: "Serve a live dashboard for a run, and show the report when the run ends.",
         discussion: """
             The dashboard is read-only. It shows which nodes are in maintenance, what they are waiting for, and \
             workload health. Ctrl-C stops the dashboard, not the run.
@@ -51,7 +51,9 @@ struct BoardCommand: AsyncParsableCommand {
             }
             let board = try await DashboardServer.open(reader, at: listen)
             try await untilSignalled([{ try await board.run() }]) {
-                Console.printNote("evenkeel: open \(board.link) in a browser; Ctrl-C stops the page, not the run")
+                Console.printNote(
+                    "evenkeel: dashboard available at \(board.link); Ctrl-C stops the dashboard, not the run"
+                )
             }
         }
     }

@@ -41,7 +41,7 @@ struct DashboardRequestHandler: Sendable {
 
     func respond(to request: IncomingHTTPRequest) async -> OutgoingHTTPResponse {
         guard request.path.hasPrefix(path) else {
-            return .plain("404 Not Found", "open the full link that Evenkeel printed, including the token at the end\n")
+            return .plain("404 Not Found", "open the full URL that Evenkeel printed, including the token\n")
         }
         do {
             return switch request.path.dropFirst(path.count) {

@@ -45,7 +45,10 @@ struct DashboardServer: Sendable {
     private static func server(at address: String?) throws -> ReadOnlyHTTPServer {
         let address = address ?? "\(defaultPort)"
         guard let server = ReadOnlyHTTPServer(address: address) else {
-            throw CommandError("--listen \(address): is not an address: write it as 0.0.0.0:7420", code: .usage)
+            throw CommandError(
+                "invalid --listen address \u{201C}\(address)\u{201D}: use HOST:PORT, for example 0.0.0.0:7420",
+                code: .usage
+            )
         }
         return server
     }
@@ -54,7 +57,7 @@ struct DashboardServer: Sendable {
     {
         do { return try await server.listen() } catch {
             if !isFixed, let other = ReadOnlyHTTPServer(address: "0") { return try await other.listen() }
-            throw CommandError("--listen \(server.host):\(server.port): cannot listen: \(error)")
+            throw CommandError("cannot listen on \(server.host):\(server.port) (set by --listen): \(error)")
         }
     }
 

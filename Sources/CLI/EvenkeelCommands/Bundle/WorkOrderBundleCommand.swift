@@ -8,9 +8,9 @@ struct WorkOrderBundleCommand: AsyncParsableCommand {
         commandName: "bundle",
         abstract: "Pack a signed order and its files into a single archive.",
         discussion: """
-            The bundle contains the files that the playbook uploads to the nodes, such as packages and images, or a \
-            new agent binary. The agent verifies each file against its digest in the signed order, and uploads it to \
-            all nodes before the first drain.
+            A bundle contains a new agent binary, or the files that the playbook needs, such as packages and images. \
+            The site's agent checks each file against the digest in the signed order, then uploads the playbook's \
+            files to all nodes before the first drain.
 
               evenkeel bundle 42.order --file 42.bundle
 
@@ -27,7 +27,10 @@ struct WorkOrderBundleCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             guard output.hasSuffix(".bundle") else {
-                throw CommandError("--file \(output): must end in .bundle, or the agent skips it", code: .usage)
+                throw CommandError(
+                    "--file \u{201C}\(output)\u{201D} must end in .bundle; otherwise the agent ignores the file",
+                    code: .usage
+                )
             }
             let source = try WorkOrderFile(file)
             let order = source.order
@@ -35,13 +38,16 @@ struct WorkOrderBundleCommand: AsyncParsableCommand {
             let files = order.allFiles
             if files.isEmpty {
                 Console.printNote(
-                    "evenkeel: \(file) has no attached files, so you can also transfer the order unbundled"
+                    """
+                    evenkeel: \(file) has no attached files, so a bundle is optional; you can transfer the order on \
+                    its own
+                    """
                 )
             }
             let bytes = files.reduce(0) { $0 + $1.bytes }
             if bytes > 100 << 20 { Console.printNote("evenkeel: writing \(ByteCount.text(UInt64(bytes)))") }
             try WorkOrderBundle(path: output).write(source.text.fileContents, try order.localFiles())
-            Console.printResult("\(output): order \(order.serial) with \(files.count.counted("file"))")
+            Console.printResult("wrote \(output) (order \(order.serial) with \(files.count.counted("file")))")
         }
     }
 }

@@ -15,7 +15,7 @@ struct CompletionCommand: ParsableCommand {
 
     func run() throws {
         guard let shell = CompletionShell(rawValue: shell) else {
-            throw ValidationError("\(shell): is not a supported shell: use bash, zsh or fish")
+            throw ValidationError("unsupported shell \u{201C}\(shell)\u{201D}: use bash, zsh or fish")
         }
         Console.writeOutput(Evenkeel.completionScript(for: shell) + "\n")
     }

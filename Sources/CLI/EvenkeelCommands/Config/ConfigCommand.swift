@@ -32,7 +32,7 @@ struct ConfigCheckCommand: AsyncParsableCommand {
     @Argument(help: "The config files. Defaults to evenkeel.yaml in the working directory.", completion: .file())
     var files: [String] = []
 
-    @Option(help: "A config file to validate, specified as for other commands.", completion: .file())
+    @Option(help: "A config file to validate. Same as passing the file as an argument.", completion: .file())
     var config: String?
 
     func run() async throws {
@@ -50,7 +50,7 @@ struct ConfigCheckCommand: AsyncParsableCommand {
                 }
             }
             if invalid > 0 {
-                throw CommandError("\(invalid) of \(paths.count.counted("config file")) failed the check")
+                throw CommandError("\(invalid) of \(paths.count.counted("config file")) failed validation")
             }
         }
     }

@@ -17,9 +17,9 @@ struct DemoCommand: AsyncParsableCommand {
         abstract: "Upgrade a disposable simulated cluster of 12 nodes in 3 zones, over real SSH.",
         discussion: """
             Starts a simulated cluster and an SSH server, both on loopback only, then plans an upgrade, runs it and \
-            prints the report. One node is slow, and the others do not wait for it. A bad patch then breaks the pod \
-            network, and the run halts at the first node. The demo leaves nothing behind. It takes about two minutes, \
-            and times out after ten on a slow host.
+            prints the report. One node is slow, to show that the others do not wait for it. The demo then applies a \
+            bad patch that breaks the pod network, and that run halts at the first node. Everything is cleaned up \
+            afterward. The demo takes about two minutes and times out after ten.
 
               evenkeel demo
               evenkeel demo --pace wave          to see the difference
@@ -44,7 +44,10 @@ struct DemoCommand: AsyncParsableCommand {
     @Option(help: "Seed for the simulation. A different seed generates a different cluster.")
     var seed: UInt64 = 1
 
-    @Option(help: "When nodes start: eager or wave, as in `evenkeel run --pace`.")
+    @Option(
+        help:
+            "When to start each node: eager (as soon as it is safe) or wave (wave by wave), as in `evenkeel run --pace`."
+    )
     var pace: PolicySettings.NextWaveStartMode?
 
     @Option(
@@ -56,7 +59,7 @@ struct DemoCommand: AsyncParsableCommand {
     )
     var keep: String?
 
-    @Flag(help: "Use a real Docker Swarm on this host instead.")
+    @Flag(help: "Run the demo against a real Docker Swarm on this host instead of the simulated cluster.")
     var swarm = false
 
     @Flag(help: "Start a practice cluster and keep it up until Ctrl-C, without running anything on it.")
@@ -84,20 +87,22 @@ struct DemoCommand: AsyncParsableCommand {
 
     func validate() throws {
         if swarm, keep != nil {
-            throw ValidationError("--state-dir: the Swarm demo keeps no record: remove this option")
+            throw ValidationError("--state-dir cannot be used with --swarm")
         }
         if isPractice, swarm || keep != nil || pace != nil {
             throw ValidationError("--swarm, --state-dir and --pace do not apply to the practice cluster: remove them")
         }
         if let fault = broken.first(where: repaired.contains) {
-            throw ValidationError("\(fault.rawValue) is given to both --break and --repair: remove one of them")
+            throw ValidationError("cannot pass \u{201C}\(fault.rawValue)\u{201D} to both --break and --repair")
         }
         guard let node else { return }
         if broken.allSatisfy({ $0.usualNode == nil }) {
-            throw ValidationError("--node: needs --break hang, fail or down")
+            throw ValidationError("--node requires --break with one of these faults: hang, fail or down")
         }
         if !PracticeCluster.nodeNames.contains(node) {
-            throw ValidationError("--node \(node): no such node: choose from cp-1 to cp-3, or worker-1 to worker-9")
+            throw ValidationError(
+                "unknown node \u{201C}\(node)\u{201D} for --node: use cp-1 to cp-3, or worker-1 to worker-9"
+            )
         }
     }
 
@@ -161,7 +166,7 @@ struct DemoCommand: AsyncParsableCommand {
         let history = try await RunHistory.read(last, from: journal, isLast: true)
         if [.finished, .aborted].contains(history.state) { return }
         throw CommandError(
-            "--state-dir \(record) contains an unfinished run: use another directory, or delete this directory",
+            "--state-dir \(record) contains an unfinished run; delete the directory, or use another one",
             code: .usage
         )
     }
@@ -169,8 +174,8 @@ struct DemoCommand: AsyncParsableCommand {
     /// Waits for a termination signal and then throws, so that the demo cleans up as after a failure.
     static func throwOnSignal(keeping record: String?) async throws {
         for await _ in await UnixSignalsSequence(trapping: terminationSignals) {
-            let left = record.map { "the simulated cluster is gone; only the record in \($0) remains" }
-            throw CommandError("interrupted: \(left ?? "the demo leaves nothing behind")", code: .interrupted)
+            let left = record.map { "the simulated cluster has been removed; the run's records remain in \($0)" }
+            throw CommandError("interrupted: \(left ?? "the demo left nothing behind")", code: .interrupted)
         }
     }
 }

@@ -17,15 +17,17 @@ struct DemoTimeLimit {
     /// - Throws: the error of `demo`, or ``CommandError`` if the computer is too slow.
     func run(_ demo: @escaping @Sendable () async throws -> Void) async throws {
         let limit = DurationFormatter.text(Self.limit)
-        if isBusy { Console.printNote("This host is under heavy load. The demo times out after \(limit).\n") }
+        if isBusy {
+            Console.printNote("This host is under heavy load, so the demo may be slow. It times out after \(limit).\n")
+        }
         let hasEnded: Bool
         do {
             hasEnded = try await time.withTimeout(Self.limit, demo) != nil
         } catch  where !Task.isCancelled && isBusy {
-            throw CommandError("this host is too busy for the demo (\(error)): \(Self.advice)")
+            throw CommandError("\(error). The likely cause is heavy load on this host; \(Self.advice)")
         }
         if hasEnded { return }
-        throw CommandError("this host is too slow for the demo, which timed out after \(limit): \(Self.advice)")
+        throw CommandError("the demo timed out after \(limit) because this host is too slow; \(Self.advice)")
     }
 
     private var isBusy: Bool { cpuShare() < Self.minCPUShare }

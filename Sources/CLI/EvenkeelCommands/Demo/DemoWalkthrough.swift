@@ -16,20 +16,27 @@ struct DemoWalkthrough: Sendable {
         Console.printNote("\n" + (try folder.summary()))
         if let stateFolder {
             Console.printNote(
-                "\nThe record is kept: \(ShellCommandFormatter.command(["report", "--state-dir", stateFolder]))"
+                """
+
+                The run's records were kept. To view the report, run: \
+                \(ShellCommandFormatter.command(["report", "--state-dir", stateFolder]))
+                """
             )
         }
     }
 
     private func upgrade() async throws {
         Console.printNote("A simulated cluster of 12 nodes in 3 zones is up.")
-        Console.printNote("Its playbook, upgrade.yaml, is in a temporary directory.")
-        Console.printNote("These are the commands you would type in that directory:\n")
+        Console.printNote("The upgrade playbook, upgrade.yaml, is in a temporary directory.")
+        Console.printNote("The demo now runs these commands in that directory, as you would:\n")
         let target = ["--to", "1.36.2", "--playbook", "upgrade.yaml", "--max-out", "3"]
         let state = stateFolder.map { ["--state-dir", $0] } ?? []
         try await step(["plan", "upgrade"] + target + ["--save", "plan.json"])
         Console.printNote(
-            "\nBy default, a node starts ahead of its wave when that is safe, so a run may need fewer waves."
+            """
+            \nBy default, work on a node begins as soon as it is safe, even before its planned wave, so a run may \
+            finish sooner.
+            """
         )
         try await step(["run", "plan.json", "--board"] + runOptions + state)
         try await step(["report", "--output", "json"] + state, into: "report.json")
@@ -38,8 +45,13 @@ struct DemoWalkthrough: Sendable {
 
     /// This run has its own state folder, so that the kept record ends with the upgrade.
     private func applyBadPatch() async throws {
-        Console.printNote("\nNow a bad patch. It exits 0 and the node stays Ready, but no pod can start on it.")
-        Console.printNote("The run stops at the first node and rolls it back.\n")
+        Console.printNote(
+            """
+            \nNext, the demo applies a bad patch. The patch exits 0 and the node stays Ready, but no pod can start on \
+            the node.
+            """
+        )
+        Console.printNote("The run halts at the first node and rolls that node back.\n")
         try folder.writeSettings(port: sshPort, more: "timeouts: {nodeReady: 15s}")
         let workers = ["--selector", "!node-role.kubernetes.io/control-plane", "--max-out", "3"]
         try await step(["plan", "maintenance", "--playbook", "patch.yaml"] + workers + ["--save", "patch.json"])
@@ -53,6 +65,6 @@ struct DemoWalkthrough: Sendable {
         let output = file.map(folder.path)
         let allArguments = LogDestination.childArguments + arguments
         let succeeded = try await DemoSubprocess.runEvenkeel(allArguments, in: folder.root, output: output)
-        if !succeeded, !mayFail { throw CommandError("the demo ended early: evenkeel \(arguments[0]) failed") }
+        if !succeeded, !mayFail { throw CommandError("the demo ended early because `evenkeel \(arguments[0])` failed") }
     }
 }

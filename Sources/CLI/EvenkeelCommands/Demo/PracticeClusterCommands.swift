@@ -26,14 +26,16 @@ struct PracticeClusterCommands: Sendable {
                 }
             }
         ])
-        Console.printNote("The practice cluster has stopped and left nothing behind. Close its other terminals.")
+        Console.printNote(
+            "The practice cluster has stopped and its files were removed. Close any terminals that used it."
+        )
     }
 
     /// Switches the faults of the cluster that this terminal is set up for, and waits until they take effect.
     func switchFaults() async throws {
         guard let folder = PracticeEnvironment.folder else {
             throw CommandError(
-                "this terminal has no practice cluster: start one with `evenkeel demo --stay`, and run its setup line here"
+                "this terminal is not set up for a practice cluster: start one with `evenkeel demo --stay`, and run the printed setup command here"
             )
         }
         try PracticeEnvironment.requireClusterIfSetUp()
@@ -57,27 +59,27 @@ struct PracticeClusterCommands: Sendable {
     private func introduction(to cluster: PracticeCluster, setup: String) -> String {
         let playbooks =
             cluster.isIsolated
-            ? "Your own playbooks run on machines that are isolated from this host."
-            : "Only this playbook can run, because this host does not allow the user namespaces\nthat isolate the "
-                + "machines. For your own playbooks, start the cluster as root."
+            ? "Your own playbooks run on simulated machines that are isolated from this host."
+            : "This host does not allow user namespaces, so the simulated machines are not isolated\nand only this "
+                + "playbook can run. To run your own playbooks, rerun this command as root."
         return """
-            A practice cluster of 12 nodes is up. In a second terminal, first type:
+            A practice cluster of 12 nodes is up. In a second terminal, first run:
 
               . \(ShellCommandFormatter.quoted(setup))
 
-            Every command there then acts on this cluster, in any folder:
+            Evenkeel commands in that terminal then use this cluster, from any directory:
 
               evenkeel plan maintenance --save plan.json \\
                 --playbook $\(PracticeEnvironment.variable)/\(PracticeCluster.playbookName)
               evenkeel run plan.json
 
             \(playbooks)
-            Its settings are in $\(PracticeEnvironment.variable)/evenkeel.yaml.
-            Switch a fault with `evenkeel demo --break FAULT` or `--repair FAULT`:
+            The cluster's config file is $\(PracticeEnvironment.variable)/evenkeel.yaml.
+            Inject a fault with `evenkeel demo --break FAULT`; clear it with `--repair FAULT`:
 
             \(Self.table(of: cluster.faults))
 
-            Ctrl-C ends the cluster.
+            Press Ctrl-C to stop the cluster.
             """
     }
 

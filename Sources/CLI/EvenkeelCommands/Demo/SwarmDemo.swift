@@ -11,7 +11,7 @@ struct SwarmDemo {
     func run() async throws {
         let path = (ProcessInfo.processInfo.environment["PATH"] ?? "").split(separator: ":").map(String.init)
         if let obstacle = LocalSwarmCluster.reasonCannotRun(user: geteuid(), path: path + ["/usr/sbin", "/sbin"]) {
-            throw CommandError("cannot run a swarm here: \(obstacle)")
+            throw CommandError("cannot run the Swarm demo because \(obstacle)")
         }
         let folder = try DemoTemporaryDirectory()
         defer { folder.remove() }

@@ -23,6 +23,6 @@ extension ClusterDiagnosis {
 
     private var upgradeOnlyLines: [String] {
         isBroken && !blocksMaintenance
-            ? ["These problems affect only the next release, so they do not block patches or reboots."] : []
+            ? ["These problems affect only the next minor upgrade, so they do not block patches or reboots."] : []
     }
 }

@@ -9,9 +9,9 @@ struct DoctorCommand: AsyncParsableCommand {
         commandName: "doctor",
         abstract: "Find problems that would affect maintenance or upgrades to upcoming Kubernetes releases.",
         discussion: """
-            Makes no changes. Each finding includes the relevant figures and a fix. With --ssh, it also logs in to the \
-            nodes and checks disk space, clocks, certificates and kubelet arguments, as well as etcd members, leader, \
-            alarms and database on control-plane nodes.
+            Makes no changes. Each finding includes the relevant figures and a fix. With --ssh, the command also logs \
+            in to the nodes and checks disk space, clocks, certificates and kubelet arguments. On control-plane nodes, \
+            it also checks etcd's members, leader, alarms and database.
 
               evenkeel doctor
               evenkeel doctor --ssh
@@ -27,7 +27,7 @@ struct DoctorCommand: AsyncParsableCommand {
     @Flag(help: "Also log in to the nodes to check disks, clocks, certificates and etcd.")
     var ssh = false
 
-    @Flag(help: "Exit with 1 even if only the upgrade to the next minor version is blocked.")
+    @Flag(help: "Also fail (exit code 1) on findings that affect only the next minor upgrade.")
     var upgrade = false
 
     @OptionGroup(title: "Privilege escalation") var sudo: SudoOptions

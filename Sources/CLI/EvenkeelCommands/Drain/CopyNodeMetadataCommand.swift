@@ -5,10 +5,10 @@ struct CopyNodeMetadataCommand: AsyncParsableCommand {
         commandName: "copy-node-metadata",
         abstract: "Copy labels, taints and annotations from a node to its replacement.",
         discussion: """
-            Use this when a machine has joined to replace another, or has rejoined under the same name after `drain \
-            --delete-node`. Machine-specific metadata, such as the hostname and hardware, is not copied. Zone and \
-            region are copied only if the target node has none. Running a plan from `plan replace OLD --with NEW` does \
-            this automatically.
+            Use this command when a machine has joined to replace another, or has rejoined under the same name after \
+            `drain --delete-node`. Machine-specific metadata, such as hostname and hardware labels, is not copied. \
+            Zone and region are copied only if the target node has none. Plans created with `plan replace OLD --with \
+            NEW` copy the metadata automatically.
 
               evenkeel copy-node-metadata worker-7
               evenkeel copy-node-metadata worker-21 --from worker-7 --dry-run
@@ -18,7 +18,12 @@ struct CopyNodeMetadataCommand: AsyncParsableCommand {
     @Argument(help: "The node to copy to.")
     var node: String
 
-    @Option(help: "The node to copy from, existing or deleted. Defaults to the deleted node of the same name.")
+    @Option(
+        help: """
+            The node to copy from, which may already be deleted. Defaults to the deleted node that had the same name as \
+            the target.
+            """
+    )
     var from: String?
 
     @OptionGroup var change: DryRunOptions

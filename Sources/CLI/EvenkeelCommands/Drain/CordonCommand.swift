@@ -9,7 +9,7 @@ struct CordonCommand: AsyncParsableCommand {
         commandName: "cordon",
         abstract: "Cordon nodes and record you as the owner of the cordon.",
         discussion: """
-            A cordon owned by someone else is left unchanged. No changes are made while a run is active.
+            A cordon owned by someone else is left unchanged. The command is rejected while a run is active.
 
               evenkeel cordon worker-7 worker-8
               evenkeel cordon worker-7 --dry-run
@@ -45,10 +45,10 @@ struct CordonCommand: AsyncParsableCommand {
 struct UncordonCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "uncordon",
-        abstract: "Uncordon nodes whose cordon you own.",
+        abstract: "Uncordon nodes that you cordoned.",
         discussion: """
-            A cordon is owned by the run or user that set it. To remove someone else's cordon, specify its owner; a \
-            cordon set by kubectl has none. A NotReady node stays cordoned unless you pass --force.
+            A cordon is owned by the run or user that set it. To remove someone else's cordon, pass --owner; cordons \
+            set with kubectl have no owner. A NotReady node stays cordoned unless you pass --force.
 
               evenkeel uncordon worker-7
               evenkeel uncordon worker-7 --owner run-20261125101500-a1b2c3
@@ -63,7 +63,7 @@ struct UncordonCommand: AsyncParsableCommand {
     var nodes: [String]
 
     @Option(
-        help: "Remove a cordon set by this owner (`none` for kubectl). Defaults to you, as USER@HOST."
+        help: "Remove a cordon set by this owner (`none` for kubectl). Defaults to your own USER@HOST."
     )
     var owner: String?
 
@@ -114,12 +114,12 @@ struct UncordonCommand: AsyncParsableCommand {
                 let left = states.stillCordoned
                 if !left.isEmpty {
                     throw CommandError(
-                        "left \(left.joined(separator: ", ")) cordoned, because the cordon has a different owner: specify that owner with --owner"
+                        "cannot uncordon \(left.joined(separator: ", ")) because the cordon was set by someone else; to remove it anyway, pass --owner NAME (or --owner none for a cordon set with kubectl)"
                     )
                 }
                 if !states.nodesWithRunningStep.isEmpty {
                     throw CommandError(
-                        "left cordoned, because a step is still running: \(states.nodesWithRunningStep.joined(separator: ", "))"
+                        "these nodes stayed cordoned because a playbook step is still running on them: \(states.nodesWithRunningStep.joined(separator: ", "))"
                     )
                 }
                 if !states.notReady.isEmpty {

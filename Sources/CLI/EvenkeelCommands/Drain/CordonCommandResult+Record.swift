@@ -81,7 +81,9 @@ extension CordonCommandResult {
                 try await journal.record(.uncordoned(node: node), run: run, at: MonotonicWallClock().now)
             }
         } catch {
-            Console.printNote("evenkeel: could not record in \(run) that its nodes are back in service: \(error)")
+            Console.printNote(
+                "evenkeel: could not record that the nodes cordoned by \(run) are back in service: \(error)"
+            )
         }
     }
 }

@@ -44,7 +44,10 @@ struct DrainCommand: AsyncParsableCommand {
     var dryRun = false
 
     @Option(
-        help: "The reason for the drain. Shown in `evenkeel status` and a Node annotation until the node is uncordoned."
+        help: """
+            The reason for the drain. Shown in `evenkeel status` and in a Node annotation until the node is \
+            uncordoned.
+            """
     )
     var reason: String?
 
@@ -52,7 +55,7 @@ struct DrainCommand: AsyncParsableCommand {
 
     @OptionGroup(title: "Powered-off node") var off: PoweredOffNodeOptions
 
-    @Flag(help: "Delete the Node object afterward, if the powered-off machine will not return.")
+    @Flag(help: "Also delete the Node object, for a powered-off machine that will not come back.")
     var deleteNode = false
 
     @Option(help: "Output format of the final result: text or json.")
@@ -81,16 +84,16 @@ struct DrainCommand: AsyncParsableCommand {
 
     func validate() throws {
         if let reason, reason.isEmpty || reason.count > 500 || TerminalText.sanitized(reason) != reason {
-            throw ValidationError("--reason: must be one line of at most 500 characters")
+            throw ValidationError("--reason must be one line of at most 500 characters")
         }
         if deleteNode, !off.isRequested {
-            throw ValidationError("--delete-node: requires a powered-off machine: add --powered-off or --off-check")
+            throw ValidationError("--delete-node requires a powered-off machine: add --powered-off or --off-check")
         }
         if !dryRun, !snapshot.cluster.isEmpty {
             throw ValidationError("cannot drain a snapshot: add --dry-run, or remove --snapshot")
         }
         if off.isRequested, !snapshot.cluster.isEmpty {
-            throw ValidationError("--snapshot: cannot be used for a powered-off node: remove this option")
+            throw ValidationError("--snapshot cannot be used with --powered-off or --off-check")
         }
     }
 

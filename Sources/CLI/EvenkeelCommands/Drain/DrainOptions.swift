@@ -32,7 +32,7 @@ struct DrainOptions: ParsableArguments {
 
     @Sendable private static func duration(_ text: String) throws -> Duration {
         guard let duration = DurationSyntax.parse(text) else {
-            throw InvalidOptionValueError("write it as 90s, 10m or 1h30m, up to 8760h")
+            throw InvalidOptionValueError("use a value such as 90s, 10m or 1h30m, up to 8760h")
         }
         return duration
     }

@@ -56,7 +56,7 @@ struct ManualCordon {
         for name in names {
             seen[name] = try await backend.readNode(name)
             if seen[name] == nil, !mayBeGone.contains(name) {
-                throw UserError("\(name): no such node in the cluster: check the name", isUsageError: true)
+                throw UserError("node \(name) not found in the cluster: check the name", isUsageError: true)
             }
         }
         func all() async throws -> [NodeCordonResult] {
@@ -75,14 +75,18 @@ struct ManualCordon {
     private func cordon(_ name: String, _ node: Node?) async throws -> NodeCordonResult {
         if node?.unschedulable == true { return state(name, CordonOutcome.cordonedByOther(owner: node?.cordonOwner)) }
         if dryRun {
-            return NodeCordonResult(node: name, changed: false, outcome: "would be cordoned for \(CurrentUser.name)")
+            return NodeCordonResult(
+                node: name,
+                changed: false,
+                outcome: "would be cordoned (owner: \(CurrentUser.name))"
+            )
         }
         return state(name, try await backend.cordon(node: name, owner: CurrentUser.name))
     }
 
     private func state(_ name: String, _ outcome: CordonOutcome) -> NodeCordonResult {
         switch outcome {
-        case .cordoned: NodeCordonResult(node: name, changed: true, outcome: "cordoned for \(CurrentUser.name)")
+        case .cordoned: NodeCordonResult(node: name, changed: true, outcome: "cordoned (owner: \(CurrentUser.name))")
         case .alreadyOurs:
             NodeCordonResult(node: name, changed: false, outcome: "was already cordoned by \(CurrentUser.name)")
         case .cordonedByOther(let owner):
@@ -101,7 +105,7 @@ struct ManualCordon {
             let script = await runningStepCheck?.script(on: node)
         {
             let outcome =
-                "is unchanged, because a step is still running (\(script.text)): let the step finish, or stop it on the node"
+                "stays cordoned because a playbook step is still running (\(script.text)); wait for the step to finish, or stop it on the node"
             return NodeCordonResult(node: name, changed: false, outcome: outcome, isBusy: true)
         }
         if let previousOwner = staleOwner(of: try await backend.readNode(name), expectedOwner) {
@@ -141,7 +145,7 @@ struct ManualCordon {
         var result = state(name, outcome)
         if case .nothingToDo = outcome {
             result.changed = true
-            result.outcome += "; removed the markers that \(owner) left on it"
+            result.outcome += "; removed the taints and annotations left by \(owner)"
         }
         return try await removeOutOfServiceTaint(on: node, of: expectedOwner, after: result)
     }
@@ -154,11 +158,14 @@ struct ManualCordon {
         var result = state(name, UncordonOutcome.nothingToDo)
         if isCordoned { result.outcome = "would be uncordoned" }
         if let previousOwner = staleOwner(of: node, expectedOwner) {
-            result.outcome += "; would remove the markers that \(previousOwner) left on it"
+            result.outcome += "; the taints and annotations left by \(previousOwner) would be removed"
         }
         if node?.isOutOfService == true {
             result.outcome +=
-                "; has the taint \(Taint.outOfServiceKey), which would be removed if it is yours and the node is Ready"
+                """
+                ; if the node is Ready and you added its \(Taint.outOfServiceKey) taint with Evenkeel, the taint would \
+                also be removed
+                """
         }
         return result
     }
@@ -181,11 +188,14 @@ struct ManualCordon {
                 return state
             }
             state.outcome +=
-                "; \(taint) was not set by \(owner), so it stays. If the machine is running, remove the taint with "
+                """
+                ; \(taint) was kept because Evenkeel only removes one that it added for \(owner). If the machine is \
+                running, remove the taint with 
+                """
             state.outcome += "`kubectl taint node \(node.name) \(Taint.outOfServiceKey)-`"
         } else {
             state.outcome +=
-                "; \(taint) stays, because the node is not Ready: rerun this command once the node is Ready"
+                "; \(taint) was kept because the node is NotReady. Rerun this command once the node is Ready"
         }
         state.isStillOutOfService = true
         return state
@@ -194,12 +204,12 @@ struct ManualCordon {
     private func state(_ name: String, _ outcome: UncordonOutcome) -> NodeCordonResult {
         switch outcome {
         case .uncordoned: NodeCordonResult(node: name, changed: true, outcome: "uncordoned")
-        case .nothingToDo: NodeCordonResult(node: name, changed: false, outcome: "was not cordoned")
+        case .nothingToDo: NodeCordonResult(node: name, changed: false, outcome: "was already uncordoned")
         case .cordonedByOther(let owner):
             NodeCordonResult(
                 node: name,
                 changed: false,
-                outcome: "is unchanged: \(owner ?? "someone else (no owner recorded)") cordoned it",
+                outcome: "stays cordoned because the cordon was set by \(owner ?? "another tool, such as kubectl")",
                 isStillCordoned: true
             )
         }

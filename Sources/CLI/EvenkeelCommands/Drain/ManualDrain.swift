@@ -144,7 +144,7 @@ struct ManualDrain: Sendable {
         // The drain did not finish. Explain in the error why evicted pods are still on the node.
         let why = (["\(reason)"] + (try await backend.evictionDelays(on: node))).joined(separator: "; ")
         throw CommandError(
-            "gave up safely: \(why); \(await cordonStatusText(run, wasCordoned))",
+            "drain did not complete: \(why); \(await cordonStatusText(run, wasCordoned))",
             code: ending.isInterrupted ? .interrupted : .halted
         )
     }
@@ -160,10 +160,10 @@ struct ManualDrain: Sendable {
             let puller = NodeImagePuller(pods: settings.policy.pullImages ? pods : nil, time: MonotonicWallClock())
             return ImagePullQueue(for: plan, in: cluster, by: puller, note: note)
         }
-        let unchanged = "a drain does not change the machine or return the node to service"
+        let unchanged = "a drain neither changes the machine nor returns the node to service"
         return RunChecks(
             liveness: .on { try await backend.confirmLiveState() },
-            gates: .off(because: "a gate's alert is often the reason for the drain"),
+            gates: .off(because: "gates do not apply to manual drains"),
             quorum: .off(because: "a drain does not stop any etcd member"),
             images: .init(images, orOffBecause: "the orchestrator cannot pre-pull images"),
             switchOver: .init(settings.switchOver?.switchOver, orOffBecause: "none is configured"),
@@ -177,10 +177,11 @@ struct ManualDrain: Sendable {
     }
 
     private func cordonStatusText(_ run: RunExecutor, _ wasCordoned: Bool) async -> String {
-        if wasCordoned { return "\(node) is cordoned, as it was before" }
+        if wasCordoned { return "\(node) was already cordoned, and stays cordoned" }
         let isCordoned = await run.cordonedNodes.contains(node)
         return isCordoned
-            ? "\(node) is still cordoned: uncordon it with `evenkeel uncordon \(node)`" : "\(node) is uncordoned"
+            ? "\(node) is still cordoned (to return it to service, run `evenkeel uncordon \(node)`)"
+            : "\(node) is uncordoned"
     }
 }
 
@@ -189,7 +190,7 @@ extension ClusterBackend {
     func tryToShow(_ reason: String?, on node: String) async {
         guard let reason else { return }
         do { try await showDrainReason(reason, on: node) } catch {
-            Console.printNote("evenkeel: warning: \(node): cannot annotate the node with the reason: \(error)")
+            Console.printNote("evenkeel: warning: cannot annotate \(node) with the drain reason: \(error)")
         }
     }
 }

@@ -37,9 +37,11 @@ struct ManualNodeCommands: Sendable {
             let address = target(of: try await backend.readNode(name)).ssh.host
             let variables = SiteCommand.variables(node: name, address: address, isInService: true)
             if let failure = try await shell().run(command, variables: variables) {
-                failures.append("\(name) is uncordoned, but its afterReturn failed: \(failure)")
+                failures.append("\(name) was uncordoned, but the afterReturn command failed: \(failure)")
             }
         }
-        if !failures.isEmpty { throw CommandError("\(failures.joined(separator: "; ")): run it manually") }
+        if !failures.isEmpty {
+            throw CommandError("\(failures.joined(separator: "; ")); run the afterReturn command manually")
+        }
     }
 }

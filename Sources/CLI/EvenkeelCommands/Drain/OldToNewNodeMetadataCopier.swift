@@ -14,7 +14,7 @@ struct OldToNewNodeMetadataCopier {
     /// already be deleted.
     func copyMetadata(from old: String, to node: String) async throws -> NodeMetadataCopyResult {
         guard let register = backend.nodeReplacement else {
-            throw UserError("\(backend.orchestratorName) has no node metadata to copy")
+            throw UserError("copying node metadata is not supported on \(backend.orchestratorName)")
         }
         let missing = try await register.metadataToCopy(from: old, for: node)
         try refuseEvictingTaints(missing, from: node, in: try await backend.snapshot())
@@ -34,8 +34,8 @@ struct OldToNewNodeMetadataCopier {
         let pods = changed.podsEvictedByTaints(from: node)
         guard let first = pods.first, cluster.podsEvictedByTaints(from: node).isEmpty else { return }
         throw UserError(
-            "copying the taints to \(node) would evict \(pods.count) of its pods at once, including \(first.id): "
-                + "drain the node first with `evenkeel drain \(node)`"
+            "copying the taints to \(node) would immediately evict \(pods.count) of its pods, including \(first.id); "
+                + "run `evenkeel drain \(node)` first"
         )
     }
 }
@@ -53,7 +53,7 @@ struct NodeMetadataCopyResult: Encodable, Sendable {
     /// Describes the result in one line.
     func text(dryRun: Bool) -> String {
         let old = from == node ? "it had before" : "\(from) had"
-        if added.isEmpty { return "\(node) already has everything \(old)" }
+        if added.isEmpty { return "\(node) already has all the metadata that \(old)" }
         return "\(node) \(dryRun ? "would get" : "got") what \(old): \(added.joined(separator: ", "))"
     }
 

@@ -38,7 +38,9 @@ struct PlaybookStillRunningCheck: Sendable {
             await shell.close()
             return try outcome.get()
         } catch {
-            Console.printNote("evenkeel: \(node.name): could not check whether a step is still running: \(error)")
+            Console.printNote(
+                "evenkeel: could not check whether a playbook step is still running on \(node.name): \(error)"
+            )
             return nil
         }
     }

@@ -38,9 +38,9 @@ struct PoweredOffNodeDrainer: Sendable {
     func forecast(on backend: any ClusterBackend) async throws -> String {
         let (dead, proof, control) = try await prepare(on: backend)
         let pods = try await control.remainingResources(on: dead.name).pods.map { "\($0.id)" }
-        let action = deletesNode ? "removed, and its Node object deleted" : "removed"
+        let action = deletesNode ? "removed along with the Node object" : "removed"
         let text =
-            "\(dead.name) is powered off (\(proof)): \(pods.count.counted("pod")) would be \(action): \(pods.joined(separator: ", "))"
+            "\(dead.name) is powered off (\(proof)), so \(pods.count.counted("pod")) would be \(action): \(pods.joined(separator: ", "))"
         return [control.etcdRemovalPreview, text].compactMap(\.self).joined(separator: "\n")
     }
 
@@ -120,7 +120,12 @@ struct PoweredOffNodeDrainer: Sendable {
             return try await drain.run {
                 let holder = ClusterRunLock.holder(for: Self.purpose)
                 if case .heldBy(let other, _) = try await backend.acquireLease(holder: holder, duration: .seconds(30)) {
-                    throw CommandError("\(other) took over the cluster lock: check \(node)'s taints manually")
+                    throw CommandError(
+                        """
+                        \(other) took over the cluster lock during the drain; check whether \(node) still has the \
+                        out-of-service taint
+                        """
+                    )
                 }
                 return MonotonicWallClock().now < end && !isInterrupted.withLock { $0 }
             } note: {
@@ -129,7 +134,7 @@ struct PoweredOffNodeDrainer: Sendable {
         } catch let stop as PoweredOffNodeDrainError {
             let isInterrupted = isInterrupted.withLock { $0 }
             throw CommandError(
-                "\(isInterrupted ? "interrupted" : "gave up safely after \(DurationFormatter.text(limit))"): \(stop)",
+                "\(isInterrupted ? "interrupted" : "timed out after \(DurationFormatter.text(limit))"): \(stop)",
                 code: isInterrupted ? .interrupted : .halted
             )
         }

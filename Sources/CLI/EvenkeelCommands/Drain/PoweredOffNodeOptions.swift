@@ -7,8 +7,8 @@ struct PoweredOffNodeOptions: ParsableArguments {
         name: .customLong("powered-off"),
         help: ArgumentHelp(
             """
-            Confirm that the machine is powered off by repeating the node name. Its pods are then deleted without \
-            waiting for the kubelet.
+            Repeat the node name to confirm that the machine is powered off. The node's pods are then force-deleted \
+            without waiting for the kubelet.
             """,
             valueName: "node"
         )
@@ -18,8 +18,8 @@ struct PoweredOffNodeOptions: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             """
-            A command that exits with 0 only if the machine is powered off. $NODE is set to the node name. The machine \
-            must also not respond over SSH.
+            A command that exits 0 only if the machine named in $NODE is powered off. The machine must also be \
+            unreachable over SSH.
             """,
             valueName: "command"
         )
@@ -30,8 +30,8 @@ struct PoweredOffNodeOptions: ParsableArguments {
         inversion: .prefixedNo,
         help: ArgumentHelp(
             """
-            Also remove a control-plane node's etcd member, over SSH on the other control-plane nodes. By default, the \
-            member is removed only if its Node object is deleted.
+            Also remove a control-plane node's etcd member, using SSH to the other control-plane nodes. By default, \
+            the member is removed only when the Node object is deleted.
             """
         )
     )
@@ -44,7 +44,7 @@ struct PoweredOffNodeOptions: ParsableArguments {
     func validate() throws {
         if removeEtcdMember == true, !isRequested {
             throw ValidationError(
-                "--remove-etcd-member: requires a powered-off machine: add --powered-off or --off-check"
+                "--remove-etcd-member requires a powered-off machine: add --powered-off or --off-check"
             )
         }
     }

@@ -25,7 +25,10 @@ struct ExecCommand: AsyncParsableCommand {
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
 
     @Option(
-        help: "A file to pass as the command's input on each host, or - for standard input. Defaults to no input.",
+        help: """
+            A file to send to the command's standard input on each host, or - to forward Evenkeel's standard input. \
+            Defaults to no input.
+            """,
         completion: .file()
     )
     var stdin: String?
@@ -56,9 +59,9 @@ struct ExecCommand: AsyncParsableCommand {
             }
             let lines = outcomes.map(NodeCommandResult.init)
             if !isText { Console.printResult(try PrintableJSON.text(of: lines)) }
-            try outcomes.requireUninterrupted("commands that already started may still be running")
+            try outcomes.requireUninterrupted("commands that had already started may still be running")
             let failed = lines.filter { !$0.succeeded }.count
-            if failed > 0 { throw CommandError("\(failed) of \(lines.count) failed") }
+            if failed > 0 { throw CommandError("the command failed on \(failed) of \(lines.count) hosts") }
         }
     }
 
@@ -75,7 +78,7 @@ struct ExecCommand: AsyncParsableCommand {
                 memoryFactor: 2
             )
         else {
-            throw CommandError("cannot read \(stdin): pass a readable file or - to --stdin")
+            throw CommandError("cannot read --stdin file \(stdin); pass a readable file, or - for standard input")
         }
         return Array(data)
     }

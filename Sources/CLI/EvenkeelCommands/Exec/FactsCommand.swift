@@ -44,7 +44,7 @@ struct FactsCommand: AsyncParsableCommand {
             }
             try outcomes.requireUninterrupted("nothing was changed")
             let failed = lines.filter { $0.facts == nil }.count
-            if failed > 0 { throw CommandError("\(failed) of \(lines.count) failed") }
+            if failed > 0 { throw CommandError("could not collect facts from \(failed) of \(lines.count) hosts") }
         }
     }
 }

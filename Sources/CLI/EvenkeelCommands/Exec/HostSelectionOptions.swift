@@ -13,7 +13,10 @@ import Support
 /// timeout.
 struct HostSelectionOptions: ParsableArguments {
     @Option(
-        help: "A file with one address per line to use instead of the cluster's nodes, or - for standard input.",
+        help: """
+            Use the hosts in this file (one address per line) instead of the cluster's nodes. Pass - to read standard \
+            input.
+            """,
         completion: .file()
     )
     var hostsFile: String?
@@ -29,7 +32,7 @@ struct HostSelectionOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The state directory. Its latest run supplies the node list while the API server is down.",
+            "The state directory. If the API server is down, the node list comes from the latest run recorded there.",
             valueName: "dir"
         ),
         completion: .directory
@@ -55,11 +58,11 @@ struct HostSelectionOptions: ParsableArguments {
 
     func parallelRunner(_ clusterOptions: ClusterOptions) async throws -> ParallelNodeRunner {
         guard (1...10_000).contains(parallel) else {
-            throw CommandError("--parallel \(parallel) must be between 1 and 10000", code: .usage)
+            throw CommandError("invalid --parallel value \(parallel): must be between 1 and 10000", code: .usage)
         }
         guard let limit = DurationSyntax.parse(timeout) else {
             throw CommandError(
-                "--timeout \(timeout): is not a duration: write it as 90s or 5m, up to 8760h",
+                "invalid --timeout \u{201C}\(timeout)\u{201D}: use a duration such as 90s or 5m, up to 8760h",
                 code: .usage
             )
         }
@@ -91,7 +94,7 @@ struct HostSelectionOptions: ParsableArguments {
         var wanted = LabelSelector()
         if let selector {
             guard let parsed = LabelSelector(text: selector) else {
-                let fix = "is not a label selector: write it as pool=gpu,!spot"
+                let fix = "invalid label selector (expected a value such as pool=gpu,!spot)"
                 throw CommandError("--selector \(selector): \(fix)", code: .usage)
             }
             wanted = parsed
@@ -121,7 +124,7 @@ struct HostSelectionOptions: ParsableArguments {
                 let cluster = KnownNodes.cluster(beside: file)
             else { throw ClusterAPIError.unreachable(reason) }
             Console.printNote(
-                "evenkeel: the API server is unreachable; using the nodes recorded by \(history.record.id)"
+                "evenkeel: the API server is unreachable; using the node list from \(history.record.id)"
             )
             return cluster
         }

@@ -13,17 +13,25 @@ struct MachineFactsMetrics {
                 lines.compactMap { line in value(line.facts).map { ([("node", line.node)], Double($0)) } }
             }
         }
-        gauge("updates_known", "1 if the node responded and its package lists are current.") {
+        gauge("updates_known", "1 if the node responded and its package lists are up to date, otherwise 0.") {
             $0?.pendingUpdates == nil ? 0 : 1
         }
-        gauge("updates_pending", "Installed packages with a pending update.") { $0?.pendingUpdates?.packages.count }
-        gauge("security_updates_pending", "Installed packages with a pending security update.") {
+        gauge("updates_pending", "Number of installed packages with a pending update.") {
+            $0?.pendingUpdates?.packages.count
+        }
+        gauge("security_updates_pending", "Number of installed packages with a pending security update.") {
             $0?.pendingUpdates?.security?.count
         }
-        gauge("package_lists_timestamp_seconds", unit: "seconds", "When the oldest package list was refreshed.") {
+        gauge(
+            "package_lists_timestamp_seconds",
+            unit: "seconds",
+            "Unix time of the last refresh of the node's oldest package list."
+        ) {
             $0?.pendingUpdates.map { Int($0.listedAt.milliseconds / 1_000) }
         }
-        gauge("reboot_required", "1 if installed updates need a reboot.") { $0.map { $0.rebootRequired ? 1 : 0 } }
+        gauge("reboot_required", "1 if installed updates require a reboot, otherwise 0.") {
+            $0.map { $0.rebootRequired ? 1 : 0 }
+        }
         text = String(writer.finished.dropLast())
     }
 }

@@ -23,7 +23,7 @@ struct HistoryCommand: AsyncParsableCommand {
 struct HistoryListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "list",
-        abstract: "List runs and drains, newest first, with who started each, its plan and its status.",
+        abstract: "List runs and drains, newest first, with their status, plan and who started them.",
         discussion: """
               evenkeel history list --output json
             """

@@ -7,8 +7,8 @@ struct HistoryExportCommand: AsyncParsableCommand {
         commandName: "export",
         abstract: "Export all records as JSON Lines, for transfer out of an air-gapped site.",
         discussion: """
-            The export contains runs, drains, incident notes and observations from `evenkeel watch`. It may include \
-            step output, so protect it like the state directory.
+            The export contains runs, drains, incident notes, and observations from `evenkeel watch`. It may include \
+            the output of playbook steps, so protect it as you would the state directory.
 
               evenkeel history export --state-dir /var/lib/evenkeel/site-a > site-a.jsonl
 
@@ -27,7 +27,9 @@ struct HistoryExportCommand: AsyncParsableCommand {
                 path: HealthObservationDatabase.path(beside: file)
             )
             if journal == nil, drains == nil, observations == nil {
-                throw CommandError("no history found next to \(file): specify another directory with --state-dir")
+                throw CommandError(
+                    "no history to export because \(file) does not exist; specify another directory with --state-dir"
+                )
             }
             let counts = try await HistoryImportExport.export(
                 journal: journal,

@@ -39,7 +39,7 @@ struct HistoryImportCommand: AsyncParsableCommand {
                     limit: UserSpecifiedFileReader.largeMaxBytes
                 )
             else {
-                throw CommandError("\(file): no such file: specify one written by `evenkeel history export`")
+                throw CommandError("file \(file) not found; specify a file written by `evenkeel history export`")
             }
             let path = try StateFolder.journalPath(state: state, cluster: ClusterIdentity(""))
             var cluster: String?
@@ -59,7 +59,8 @@ struct HistoryImportCommand: AsyncParsableCommand {
             try StateFolder.claim(path, for: cluster)
             Console.printResult(
                 output == .json
-                    ? try PrintableJSON.text(of: counts) : "\(state) now has, without duplicates: \(counts.summaryText)"
+                    ? try PrintableJSON.text(of: counts)
+                    : "import complete; \(state) now contains \(counts.summaryText)"
             )
         }
     }

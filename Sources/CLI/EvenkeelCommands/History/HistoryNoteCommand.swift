@@ -11,10 +11,11 @@ import Support
 struct HistoryNoteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "note",
-        abstract: "Annotate a reported incident with a cause or ticket, or mark it as contractually excluded.",
+        abstract: "Add a cause or ticket to an incident, or mark the incident as excluded under your SLA.",
         discussion: """
-            `evenkeel report` shows each incident's ID. A later note updates only the fields that it specifies. Every \
-            change is recorded with its author and time; if you specify no change, the command prints that history.
+            Find the incident's ID with `evenkeel report`. If the incident already has a note, only the fields that \
+            you specify are updated. Every change is recorded with its author and time. If you specify no changes, \
+            this command prints the note's change history.
 
               evenkeel history note 20261012-031405 --cause 'Power cut' --ticket OPS-12
               evenkeel history note 20261012-031405 --excluded --author 'Kim Minji'
@@ -29,19 +30,25 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     @Argument(help: "The incident ID.")
     var incident: String
 
-    @Option(help: ArgumentHelp("The cause, as free text; '' removes it.", valueName: "text"))
+    @Option(help: ArgumentHelp("The cause, as free text. Pass '' to clear it.", valueName: "text"))
     var cause: String?
 
-    @Option(help: ArgumentHelp("The action taken; '' removes it.", valueName: "text"))
+    @Option(help: ArgumentHelp("The action taken. Pass '' to clear it.", valueName: "text"))
     var action: String?
 
     @Option(
         name: .customLong("ticket"),
-        help: ArgumentHelp("A ticket number; '' removes it. Repeatable.", valueName: "text")
+        help: ArgumentHelp("A ticket number. Pass '' to clear it. Repeatable.", valueName: "text")
     )
     var tickets: [String] = []
 
-    @Flag(inversion: .prefixedNo, help: "Whether the incident is contractually excluded. Reports show both figures.")
+    @Flag(
+        inversion: .prefixedNo,
+        help: """
+            Whether the incident is excluded under your SLA. Reports show availability both with and without excluded \
+            incidents.
+            """
+    )
     var excluded: Bool?
 
     @Flag(help: "Withdraw the entire note.")
@@ -74,12 +81,14 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             if text.count > Self.longestText || text.unicodeScalars.contains(where: { $0.value < 32 })
                 || TerminalSafeText.of(text) != text
             {
-                throw ValidationError("\(option): must be one line of at most \(Self.longestText) characters")
+                throw ValidationError("\(option) must be one line of at most \(Self.longestText) characters")
             }
         }
         if author?.allSatisfy(\.isWhitespace) == true { throw ValidationError("--author is empty: specify a name") }
         if let workload = workloads.last, !workload.contains(where: { "/*?".contains($0) }) {
-            throw ValidationError("--workload \(workload): write it as NAMESPACE/NAME, for example shop/\(workload)")
+            throw ValidationError(
+                "invalid --workload \u{201C}\(workload)\u{201D}: expected NAMESPACE/NAME, for example shop/\(workload)"
+            )
         }
     }
 
@@ -87,7 +96,10 @@ struct HistoryNoteCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             guard let id = IncidentID(incident) else {
                 throw UserError(
-                    "\(incident): is not an incident ID such as 20261012-031405: \(listHint)",
+                    """
+                    invalid incident ID \u{201C}\(incident)\u{201D} (expected an ID such as 20261012-031405); \
+                    \(listHint)
+                    """,
                     isUsageError: true
                 )
             }
@@ -101,13 +113,13 @@ struct HistoryNoteCommand: AsyncParsableCommand {
                 // The ID can come from a report on some workloads, where it names much less than the whole incident.
                 if workloads.isEmpty, named.incident.id != id.description {
                     throw UserError(
-                        "\(id) is only part of incident \(named.incident.id): use the full incident's ID, or add the "
-                            + "--workload used for your report"
+                        "\(id) is part of incident \(named.incident.id); use that ID instead. If you copied the ID "
+                            + "from a report filtered with --workload, pass the same filter here"
                     )
                 }
                 if named.isListedApart {
                     Console.printNote(
-                        "evenkeel: warning: this note covers workloads both with and without an objective: narrow it with --workload"
+                        "evenkeel: warning: this note applies to a mix of workloads with and without an SLO; use --workload to limit it to specific workloads"
                     )
                 }
                 let path = HealthObservationDatabase.path(beside: try records.location.file())
@@ -121,7 +133,7 @@ struct HistoryNoteCommand: AsyncParsableCommand {
     }
 
     private var listHint: String {
-        "`\((["evenkeel report --last 30d"] + records.location.arguments).joined(separator: " "))` shows the IDs"
+        "list the IDs with `\((["evenkeel report --last 30d"] + records.location.arguments).joined(separator: " "))`"
     }
 
     private func entry(on named: NamedIncident, now: Instant) -> OutageNoteEntry {
@@ -158,6 +170,6 @@ struct HistoryNoteCommand: AsyncParsableCommand {
             margin *= 8
         }
         let subject = workloads.isEmpty ? "no incident" : "no outage of \(workloads.joined(separator: ", "))"
-        throw UserError("\(id): \(subject) is recorded at that time: \(listHint)")
+        throw UserError("incident \(id) not found: \(subject) was recorded at that time; \(listHint)")
     }
 }

@@ -8,7 +8,10 @@ import Support
 struct HistoryShowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "show",
-        abstract: "Show the history of a node or run: who, when, from where, which plan, and each step.",
+        abstract: """
+            Show the history of a node or run, including who started each run, when and from where, the plan, and \
+            every step.
+            """,
         discussion: """
             For a node, shows all runs recorded on this host, or only the one specified with --run.
 
@@ -41,7 +44,12 @@ struct HistoryShowCommand: AsyncParsableCommand {
                 return (runID == nil || history.record.id == runID) && isKnown
             }.map { RunEventLog($0, of: isRun ? nil : subject) }
             if logs.isEmpty {
-                throw CommandError("\(journals[0].file) has no run or node named \(subject): see `evenkeel history`")
+                throw CommandError(
+                    """
+                    \(journals[0].file) has no record of a run or node named \u{201C}\(subject)\u{201D}; list the \
+                    recorded runs with `evenkeel history`
+                    """
+                )
             }
             switch output {
             case .json: Console.printResult(try PrintableJSON.text(of: logs))

@@ -48,7 +48,7 @@ struct RecordedRunList {
     func text(_ style: TextLayoutOptions) -> String {
         if entries.isEmpty { return "no runs" }
         var table = TextTable([
-            .left("BEGUN"), .left("WHAT"), .left("STATE"), .right("NODES"), .left("BY", isExtra: true),
+            .left("STARTED"), .left("WHAT"), .left("STATE"), .right("NODES"), .left("BY", isExtra: true),
             .left("CLUSTER", isExtra: true), .left("WHY", mayShrink: true), .left("RUN"),
         ])
         for entry in entries {

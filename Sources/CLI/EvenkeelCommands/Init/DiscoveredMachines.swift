@@ -31,7 +31,10 @@ struct DiscoveredMachines {
         }
         if !unconfirmed.isEmpty {
             lines += [
-                "These control plane addresses match no Node: \(unconfirmed.map(\.address).joined(separator: ", ")).",
+                """
+                These control-plane addresses do not match any Node: \
+                \(unconfirmed.map(\.address).joined(separator: ", ")).
+                """,
                 "  If they are external hosts, uncomment `machines` in the config file.",
             ]
         }

@@ -12,9 +12,9 @@ struct InitCommand: AsyncParsableCommand {
         commandName: "init",
         abstract: "Inspect your cluster and generate a config file for it.",
         discussion: """
-            Reads the cluster and logs in to its nodes once, without making changes. Unless you specify how to log in, \
-            it tries your username, as `ssh NODE` does, and then root. It identifies the type of site and prints the \
-            command to plan its upgrade.
+            Reads the cluster and tests SSH login to its nodes, without making changes. Unless you specify an SSH \
+            user, Evenkeel tries your username (as `ssh NODE` does), then root. It also detects the Kubernetes \
+            distribution and prints the command for planning an upgrade.
 
               evenkeel init
               evenkeel init --context prod --user ops
@@ -120,8 +120,8 @@ struct InitCommand: AsyncParsableCommand {
         let match = InventoryHostToNodeMapping(hosts, cluster)
         guard let node = cluster.nodes.first, match.missingNodes.count == cluster.nodes.count else { return match }
         throw CommandError(
-            "no host in \(inventory ?? "") matches a node of this cluster (such as \(node.name)) by name or address: "
-                + "use this cluster's inventory file, or select another cluster with --context",
+            "no host in \(inventory ?? "") matches the name or address of any node in this cluster (for example, "
+                + "\(node.name)); use this cluster's inventory file, or select another cluster with --context",
             code: .usage
         )
     }
@@ -146,7 +146,7 @@ struct InitCommand: AsyncParsableCommand {
                 "plan", "maintenance", "--node", "NODE", "--playbook", "os-patch", "--ssh", "--save", "plan.json",
             ]
             lines += [
-                "", "To plan patching one node, with a reboot if needed:",
+                "", "To plan OS patching for one node, with a reboot if needed:",
                 "    " + ShellCommandFormatter.command(patch + config),
             ]
         }

@@ -6,8 +6,8 @@ extension InventoryHostToNodeMapping {
     func lines(nodeCount: Int) -> [String] {
         var lines = [
             missingNodes.isEmpty
-                ? "The inventory has all nodes."
-                : "The inventory has \(nodeCount - missingNodes.count) of \(nodeCount) nodes. Missing: \(Self.list(missingNodes))."
+                ? "The inventory covers all nodes."
+                : "The inventory covers \(nodeCount - missingNodes.count) of \(nodeCount) nodes. Missing: \(Self.list(missingNodes))."
         ]
         if inventory.isIncomplete { lines.append("  Ansible skipped an inventory file that it could not parse.") }
         var hostsByNote: [String: [String]] = [:]

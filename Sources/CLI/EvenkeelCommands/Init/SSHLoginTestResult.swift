@@ -84,9 +84,12 @@ struct SSHLoginTestResult: Sendable {
     /// - Parameter noun: the plural word for what was tested.
     func lines(noun: String) -> [String] {
         if nodes == 0 { return [] }
-        if problems.isEmpty { return ["Login works on all \(noun)."] }
+        if problems.isEmpty { return ["SSH login succeeded on all \(noun)."] }
         var lines = [
-            "Login works on \(nodes - problems.count) of \(nodes) \(noun). Fix this before you run a plan:"
+            """
+            SSH login succeeded on only \(nodes - problems.count) of \(nodes) \(noun). Fix these errors before you \
+            run a plan:
+            """
         ]
         lines += problems.prefix(5).map { "  \($0.node): \($0.reason)" }
         if problems.count > 5 { lines.append("  and \(problems.count - 5) more \(noun)") }

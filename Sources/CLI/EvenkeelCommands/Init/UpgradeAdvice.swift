@@ -39,7 +39,10 @@ struct UpgradeAdvice {
         var lines = try kind.map(advice(for:)) ?? choices()
         if cluster.nodes.count == 1 {
             lines.append(
-                "With one node, workloads are down during an upgrade: see docs/distributions.md#single-node-clusters"
+                """
+                This cluster has only one node, so workloads go down during an upgrade. See \
+                docs/distributions.md#single-node-clusters
+                """
             )
         }
         return lines
@@ -48,10 +51,13 @@ struct UpgradeAdvice {
     private func advice(for kind: KubernetesInstallationType) throws -> [String] {
         let intro =
             switch kind.upgrade {
-            case .playbook: "To plan an upgrade, with your own version and paths:"
+            case .playbook: "To plan an upgrade (substitute your own version and paths):"
             case .managed: "This type of cluster manages its own upgrades. To find out what would block an upgrade:"
             case .ownPlaybook:
-                "No built-in playbook upgrades this type. To check an upgrade before you write a playbook:"
+                """
+                There is no built-in upgrade playbook for this type of cluster. To check for upgrade blockers before \
+                you write your own:
+                """
             }
         let indented = try commands(for: kind).map { "    \($0)" }
         return ["Cluster type: \(kind.name). \(intro)"] + indented + ["See Evenkeel's manual: docs/\(kind.guide)"]
@@ -62,17 +68,19 @@ struct UpgradeAdvice {
         let reason =
             if !isKubeadm {
                 cluster.upgradeCheckData.failedQueries[.configuration].map {
-                    "cannot read the kubeadm config: \($0)"
+                    "the kubeadm config could not be read: \($0)"
                 }
                     ?? "no installer was detected"
             } else if origins.isEmpty {
-                "the cluster uses kubeadm, but no node reported whether its kubelet came from a package"
+                """
+                it could not tell whether the kubelets in this kubeadm cluster were installed from packages
+                """
             } else {
-                "the cluster uses kubeadm, but only some kubelets came from a package"
+                "only some of the kubelets in this kubeadm cluster were installed from packages"
             }
-        var lines = ["Cluster type: unknown: \(reason)."]
+        var lines = ["Evenkeel cannot choose an upgrade playbook because \(reason)."]
         for kind in [KubernetesInstallationType.kubeadm, .kubeadmFiles, .kubespray] {
-            let name = kind == .kubeadm ? "kubeadm from packages" : kind.name
+            let name = kind == .kubeadm ? "kubeadm installed from packages" : kind.name
             lines.append("  For \(name):")
             lines += try commands(for: kind).map { "    \($0)" }
         }

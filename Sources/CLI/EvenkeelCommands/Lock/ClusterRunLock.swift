@@ -7,7 +7,7 @@ extension ClusterBackend {
     func withLock<Value>(for purpose: String, _ body: () async throws -> Value) async throws -> Value {
         let holder = ClusterRunLock.holder(for: purpose)
         if case .heldBy(let other, let renewed) = try await acquireLease(holder: holder, duration: .seconds(30)) {
-            let when = renewed.map { ", renewed at \($0)" } ?? ""
+            let when = renewed.map { " (lock last renewed at \($0))" } ?? ""
             throw UserError(
                 "the cluster is locked by \(other)\(when): wait for the lock to be released, or see `evenkeel lock --help`"
             )

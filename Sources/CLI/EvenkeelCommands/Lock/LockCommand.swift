@@ -45,10 +45,10 @@ struct LockShowCommand: AsyncParsableCommand {
 struct LockBreakCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "break",
-        abstract: "Break a run's lock, which stops the run before its next write.",
+        abstract: "Break a run's lock. The run then stops before making its next change.",
         discussion: """
             The run stops without cleaning up: nodes that it cordoned stay cordoned until the same plan is run again. \
-            To stop a run safely, press Ctrl-C in its terminal.
+            To stop a run safely instead, press Ctrl-C in its terminal.
 
               evenkeel lock break --holder run-20261125101500-a1b2c3
 
@@ -56,7 +56,9 @@ struct LockBreakCommand: AsyncParsableCommand {
             """
     )
 
-    @Option(help: "The lock holder, as printed by `evenkeel lock show`. If the holder has changed, the lock is kept.")
+    @Option(
+        help: "The lock holder, as printed by `evenkeel lock show`. The lock is not broken if the holder has changed."
+    )
     var holder: String
 
     @OptionGroup(title: "Cluster") var clusterOptions: ClusterOptions
@@ -69,7 +71,7 @@ struct LockBreakCommand: AsyncParsableCommand {
             if let other {
                 throw CommandError("the cluster is locked by \(other), not by \(holder): nothing was changed")
             }
-            Console.printResult("lock released: \(holder) will stop at its next write")
+            Console.printResult("lock released; \(holder) will stop before making its next change")
         }
     }
 }

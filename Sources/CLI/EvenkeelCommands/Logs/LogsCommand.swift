@@ -12,9 +12,9 @@ struct LogsCommand: AsyncParsableCommand {
         commandName: "logs",
         abstract: "Print the output of a node's playbook steps, including a step that is still running.",
         discussion: """
-            Shows the latest run that includes the node. The state directory on this host keeps up to 16 MiB per step \
-            for the last 20 runs, with secrets removed. If it contains no run, the result of each step is read from \
-            the cluster.
+            Shows output from the latest run that includes the node. The state directory on this host keeps up to 16 \
+            MiB per step for the last 20 runs, with secrets removed. If no run is recorded there, the result of each \
+            step is read from the cluster.
 
               evenkeel logs worker-3
               evenkeel logs worker-3 -f          until the node is done, or the run stops
@@ -23,7 +23,7 @@ struct LogsCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "A node, an external etcd or control-plane host, or a step that runs once.")
+    @Argument(help: "The name of a node, an external etcd or control-plane host, or a run-once playbook step.")
     var node: String
 
     @Flag(name: .shortAndLong, help: "Stream new output until the node is done or the run stops.")
@@ -47,7 +47,9 @@ struct LogsCommand: AsyncParsableCommand {
             let history = try findRun(among: runs, in: journal.file)
             let isLast = history.record.id == runs.first?.id
             if !isLast, runID == nil {
-                Console.printNote("evenkeel: \(node) is not in the last run; showing \(history.record.id)")
+                Console.printNote(
+                    "evenkeel: \(node) was not part of the latest run, so this output is from \(history.record.id)"
+                )
             }
             try await printLog(of: history, from: journal, isLast: isLast)
         }
@@ -60,7 +62,10 @@ struct LogsCommand: AsyncParsableCommand {
         let lines = history.events.flatMap { log.lines(for: $0) }
         if !lines.isEmpty { Console.printResult(lines.joined(separator: "\n")) }
         Console.printNote(
-            "evenkeel: showing \(run.id) as stored in the cluster; only \(run.user) has the step output"
+            """
+            evenkeel: showing the step results of \(run.id) that are stored in the cluster; the full output is \
+            available only on \(run.user)
+            """
         )
     }
 
@@ -97,7 +102,7 @@ struct LogsCommand: AsyncParsableCommand {
             guard follow, process != nil, hasWorkLeft(in: history.recorded) else { break }
             try await MonotonicWallClock().sleep(until: MonotonicWallClock().now + Self.pollInterval)
         }
-        for file in log.otherFiles { Console.printNote("evenkeel: the full step output is in \(file)") }
+        for file in log.otherFiles { Console.printNote("evenkeel: more output is in \(file)") }
         if isEmpty, log.otherFiles.isEmpty {
             Console.printNote("evenkeel: no step output for \(node) in \(history.record.id)")
         }

@@ -35,7 +35,12 @@ struct NodeStepLog {
             return lines(for: result, at: entry.at)
         case .prepared(_, let results): return results.flatMap { lines(for: $0, at: entry.at) }
         case .stepRetried(_, let step, let attempt, let attempts, let reason):
-            return [line("\(step): attempt \(attempt) of \(attempts) failed, retrying: \(reason)", at: entry.at)]
+            return [
+                line(
+                    "step \u{201C}\(step)\u{201D} failed on attempt \(attempt) of \(attempts) (\(reason)); retrying",
+                    at: entry.at
+                )
+            ]
         case .rebooting, .taskRebooting: return [line("reboots", at: entry.at)]
         case .nodeFailed(_, _, let reason), .taskFailed(_, let reason): return [line("FAILED: \(reason)", at: entry.at)]
         case .skipped(_, let reason, _), .taskSkipped(_, let reason): return [line("skipped: \(reason)", at: entry.at)]

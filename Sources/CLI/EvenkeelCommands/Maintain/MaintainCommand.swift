@@ -13,11 +13,14 @@ struct MaintainCommand: AsyncParsableCommand {
         commandName: "maintain",
         abstract: "Run the maintenance defined in the config file, unattended, in each window.",
         discussion: """
-            In each window, it checks which nodes need the playbook, makes a plan for them, and runs it like `evenkeel \
-            run`. `blocked` hooks receive each obstacle with its fix. Every window ends with a single outcome, shown by \
-            `evenkeel status`. After a node failure or `evenkeel pause`, nothing starts until someone resumes or \
-            aborts the run. An aborted patch is not retried until the updates or the playbook change. The clock and \
-            config file are reread every minute.
+            In each maintenance window, Evenkeel finds the nodes that need the playbook, creates a plan and runs it as \
+            `evenkeel run` would. `evenkeel status` shows the result. If the plan is blocked, hooks that subscribe to \
+            the `blocked` event are told why and how to fix it.
+
+            After a node failure or `evenkeel pause`, maintenance waits until you resume or abort the run. An aborted \
+            patch is retried only when the updates or the playbook change.
+
+            Evenkeel checks the time and rereads the config file every minute. Example config:
 
               maintenance:
                 - playbook: os-patch
@@ -25,7 +28,8 @@ struct MaintainCommand: AsyncParsableCommand {
 
               evenkeel maintain --config evenkeel.yaml
 
-            With `deadMachines`, it also releases pods stuck on powered-off machines, like `evenkeel drain --off-check`.
+            With `deadMachines`, it also releases pods stuck on powered-off machines, like `evenkeel drain \
+            --off-check`.
 
             To pause maintenance, set `paused: true`. To skip a day, add it to `skip`. To skip a node, annotate it \
             with evenkeel.io/hold.
@@ -58,7 +62,10 @@ struct MaintainCommand: AsyncParsableCommand {
             let settings = try clusterOptions.settings()
             if settings.maintenance.isEmpty, settings.deadMachines == nil {
                 throw CommandError(
-                    "\(clusterOptions.settingsFileName): `maintenance` is missing: define what to run, and when",
+                    """
+                    \(clusterOptions.settingsFileName) has no `maintenance` section: add one that defines what to run \
+                    and when
+                    """,
                     code: .usage
                 )
             }
@@ -83,7 +90,9 @@ struct MaintainCommand: AsyncParsableCommand {
 
     private func warnWithoutHook(_ tool: ScheduledMaintenanceSubprocessRunner) {
         guard tool.hooks(for: HookSettings.Trigger.blocked.rawValue).isEmpty else { return }
-        tool.log("no hook subscribes to `blocked`, so failures appear only in this log and `evenkeel status`")
+        tool.log(
+            "no hook subscribes to the `blocked` event, so failures appear only in this log and in `evenkeel status`"
+        )
     }
 
     /// Succeeds even if the cluster is unreachable, because `evenkeel maintain` must keep running to report that
@@ -120,7 +129,10 @@ struct MaintainCommand: AsyncParsableCommand {
             }
         ]) { warnWithoutHook(tool) }
         if isDone.load(ordering: .relaxed) { return }
-        throw CommandError("interrupted safely: the next `evenkeel maintain` will resume", code: .interrupted)
+        throw CommandError(
+            "interrupted; the run will resume the next time `evenkeel maintain` starts",
+            code: .interrupted
+        )
     }
 
     private func checkOnce(with tool: ScheduledMaintenanceSubprocessRunner) async throws {
@@ -134,8 +146,8 @@ struct MaintainCommand: AsyncParsableCommand {
     }
 
     private func log(nextOpening opening: Instant, through tool: ScheduledMaintenanceSubprocessRunner) {
-        let time = ZonedTimeFormatter.system(from: opening).shortTime(opening, now: SystemWallClock().now)
-        tool.log("the next window opens at \(time)")
+        let clock = ZonedTimeFormatter.system(from: opening)
+        tool.log("the next window opens at \(clock.shortTime(opening, now: SystemWallClock().now)) (\(clock.name))")
     }
 
     private func maintain(with tool: ScheduledMaintenanceSubprocessRunner) async throws {

@@ -169,7 +169,10 @@ final class MaintainCommandDataStore: ScheduledMaintenanceDataStore {
         } catch ClusterAPIError.denied(let reason) {
             if state.withLock({ $0.recordsInCluster.isEmpty }) {
                 log(
-                    "this pod's state will be lost if the pod is replaced: apply the current docs/rbac.yaml (\(reason))"
+                    """
+                    cannot save the maintenance state in the cluster, so it will be lost if this pod is replaced. \
+                    Apply the latest docs/rbac.yaml to grant the missing permission. Details: \(reason)
+                    """
                 )
             }
         }

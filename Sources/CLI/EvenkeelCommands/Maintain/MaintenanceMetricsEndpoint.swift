@@ -26,7 +26,9 @@ struct MaintenanceMetricsEndpoint: Sendable {
                     return present + (try text())
                 }
             }
-            return isAlive ? .plain("200 OK", "ok\n") : .plain("503 Service Unavailable", "no check in the last hour\n")
+            return isAlive
+                ? .plain("200 OK", "ok\n")
+                : .plain("503 Service Unavailable", "no check for due maintenance in the last hour\n")
         }
     }
 
@@ -53,28 +55,35 @@ struct MaintenanceMetricsEndpoint: Sendable {
         let families = [
             family(
                 "last_look_timestamp_seconds",
-                "When the service last checked for due maintenance.",
+                "Unix time of the last check for due maintenance.",
                 files.lastCheck.map { [("", $0.milliseconds / 1000)] } ?? []
             ),
-            family("last_window", "1 for the outcome of the entry's last window.", results),
+            family(
+                "last_window",
+                """
+                Outcome of the last maintenance window. The series with the matching outcome label is 1; the others \
+                are 0.
+                """,
+                results
+            ),
             family(
                 "last_window_timestamp_seconds",
-                "When that outcome was recorded.",
+                "Unix time at which the outcome of the last window was recorded.",
                 last.map { (label($0.maintenance), $0.at.milliseconds / 1000) }
             ),
             family(
                 "last_success_timestamp_seconds",
-                "When all nodes of the entry were last up to date.",
+                "Unix time at which all selected nodes were last up to date.",
                 successes.map { (label($0.key), $0.value.milliseconds / 1000) }
             ),
             family(
                 "nodes_waiting",
-                "Nodes that still need maintenance.",
+                "Number of nodes that still need maintenance.",
                 left.sorted { $0.key < $1.key }.map { (label($0.key), Int64($0.value)) }
             ),
             family(
                 "undelivered_notices",
-                "Notifications not yet delivered to a hook.",
+                "Number of notifications not yet delivered to a hook.",
                 [("", Int64(record.notices.count))]
             ),
         ]

@@ -26,21 +26,21 @@ struct DeliveryScreen {
             case .written: written.append(receipt.site)
             case .confirmed: confirmed.append(receipt.site)
             case .refused(let reason):
-                refusals.append("\(receipt.site) needs attention: it did not execute the order: \(reason)")
+                refusals.append("\(receipt.site) needs attention because it did not execute the order: \(reason)")
             case .wouldBeRefused(let reason):
-                refusals.append("\(receipt.site) needs attention: it would refuse the order: \(reason)")
+                refusals.append("\(receipt.site) needs attention because it would reject the order: \(reason)")
             }
         }
         if file.order.isStopOfAllSites {
             for site in sites where !receipts.contains(where: { $0.site == site }) {
                 refusals.append(
-                    "\(site) needs attention: the stop order does not include this site; recreate the order from a valid report"
+                    "\(site) will not receive this stop order, because the order was created without a valid report from that site. Fetch a report from the site, then recreate the order"
                 )
             }
         }
         if !confirmed.isEmpty { add("\(file.path): confirmed by \(confirmed.joined(separator: ", "))") }
         if !written.isEmpty {
-            add("\(file.path): written for \(written.joined(separator: ", ")), not confirmed yet.")
+            add("\(file.path): delivered to \(written.joined(separator: ", ")), awaiting confirmation.")
             add("Rerun this command when new reports arrive.")
         }
         for line in refusals { add(line) }
@@ -88,14 +88,14 @@ struct DeliveryScreen {
                         : "only postponed sites are left: \(postponed.joined(separator: ", ")).")
             ]
         }
-        if let hold = decision.hold { return ["\(title): STOPPED, no site may start: \(hold)."] }
+        if let hold = decision.hold { return ["The rollout of \(title) is STOPPED, and no site can start: \(hold)."] }
         guard decision.isDryRun else {
-            return ["\(title): stage \(decision.stage) of \(order.stageCount) may start.", again]
+            return ["\(title): stage \(decision.stage) of \(order.stageCount) is cleared to start.", again]
         }
         let isReady = decision.readyCount == decision.sites.count
         return [
-            "\(title): dry run, \(decision.readyCount) of \(decision.sites.count) sites are ready.",
-            isReady ? "Start it without --dry-run." : again,
+            "\(title) (dry run): \(decision.readyCount) of \(decision.sites.count) sites ready.",
+            isReady ? "To start the rollout, rerun without --dry-run." : again,
         ]
     }
 
@@ -115,7 +115,7 @@ struct DeliveryScreen {
         let failures = status.failureLines(maxLogLines: Self.maxLogLines)
         let lines =
             (failures.isEmpty ? [] : [""] + failures) + [
-                "", "To continue at \(status.site), create, sign and deliver one of these orders:",
+                "", "To continue the run at \(status.site), create, sign and deliver one of these orders:",
             ] + choices
         // A command or a log must not be wrapped.
         text += lines.map { TerminalText.sanitized($0) + "\n" }.joined()

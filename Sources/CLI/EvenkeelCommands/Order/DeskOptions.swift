@@ -10,8 +10,8 @@ struct DeskOptions: ParsableArguments {
         name: .customLong("state-dir"),
         help: ArgumentHelp(
             """
-            The directory with the desk's key, the pinned site keys and the delivery records. Defaults to \
-            `evenkeel-desk` in the user's state directory.
+            The directory where this host (the desk) stores its signing key, the pinned site keys and the delivery \
+            records. Defaults to `evenkeel-desk` in the user's state directory.
             """,
             valueName: "dir"
         ),
@@ -35,7 +35,9 @@ struct DeskOptions: ParsableArguments {
             : try await RemoteSiteReportFolder(ofSitesIn: path, keys: &keys, now: now)
         // A stop must be delivered also with a full disk. The stored pins still hold.
         do { try keys.save() } catch {
-            Console.printNote("evenkeel: cannot save the pinned keys of new sites on the desk: \(error)")
+            Console.printNote(
+                "evenkeel: cannot save the public keys of new sites, so they will not be remembered: \(error)"
+            )
         }
         return found
     }

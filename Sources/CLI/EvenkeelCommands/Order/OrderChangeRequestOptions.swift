@@ -31,7 +31,12 @@ struct OrderChangeRequestOptions: ParsableArguments {
     func write(for file: WorkOrderFile) async throws -> Bool {
         guard let reports, let save else { return false }
         guard file.order.staged != nil, let sites = file.order.sites?.map(\.name) else {
-            throw CommandError("\(file.path) is not a staged order: for a plan, use `evenkeel plan show`")
+            throw CommandError(
+                """
+                cannot write change requests for \(file.path) because the order does not define rollout stages; to \
+                write a change request from a plan, use `evenkeel plan show --output html`
+                """
+            )
         }
         var missing = 0
         for site in sites {
@@ -41,7 +46,7 @@ struct OrderChangeRequestOptions: ParsableArguments {
                 missing += 1
             }
         }
-        if missing > 0 { throw CommandError("\(missing) of \(sites.count) change requests are missing") }
+        if missing > 0 { throw CommandError("could not write \(missing) of \(sites.count) change requests") }
         return true
     }
 
@@ -56,7 +61,7 @@ struct OrderChangeRequestOptions: ParsableArguments {
         let plan = "\(try RemoteSiteReportFolder.subfolder(of: site, in: reports))/\(name)"
         guard FileManager.default.fileExists(atPath: plan) else {
             throw UserError(
-                "sent no plan for this order; sending a plan requires `orders.sendPlans: true`, an up-to-date agent, and a dry run"
+                "the site has not sent back a plan for this order. Set `orders.sendPlans: true` in the site's config and make sure its agent is up to date, then run `evenkeel order deliver` with --dry-run"
             )
         }
         let arguments = ["plan", "show", "--output=html", "--language=\(language.rawValue)", "--", plan]

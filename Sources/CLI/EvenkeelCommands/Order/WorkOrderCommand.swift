@@ -15,8 +15,8 @@ struct WorkOrderCommand: AsyncParsableCommand {
         commandName: "order",
         abstract: "Create, sign and deliver orders for air-gapped sites.",
         discussion: """
-            An order is a single file that rolls out a playbook to one or more sites, in stages, and has an \
-            expiration date. `evenkeel agent` at each site executes it if it has enough signatures.
+            An order is a single file that rolls out a playbook to one or more sites, in stages, and has an expiration \
+            date. At each site, `evenkeel agent` executes the order only if enough people have signed it.
 
               evenkeel order make upgrade.yaml --reports reports --file up.order
               evenkeel order show up.order
@@ -89,13 +89,13 @@ struct WorkOrderVerifyCommand: AsyncParsableCommand {
         try await CommandErrorHandler.reporting {
             let order = try WorkOrderFile(file)
             let names = try await WorkOrderSignatures.signers(of: order.text, as: .order, allowed: signers)
-            let signersText = names.isEmpty ? "no allowed signer" : names.joined(separator: ", ")
+            let signersText = names.isEmpty ? "none of the allowed signers" : names.joined(separator: ", ")
             Console.printResult("\(file): signed by \(signersText)")
             if names.count < approvals {
                 let doubt =
                     WorkOrderSignatures.patternSignerHint(about: names)
                     + WorkOrderSignatures.mistakeHint(inAllowed: signers)
-                throw CommandError("\(file): \(names.count) of \(approvals) signatures\(doubt)")
+                throw CommandError("\(file) has too few signatures (found \(names.count), need \(approvals))\(doubt)")
             }
         }
     }
@@ -108,7 +108,8 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
         discussion: """
               evenkeel order show up.order
 
-            After a dry run, it can instead write each site's change request, from the plan that the site sent back:
+            Once the sites have done a dry run of the order and reported their plans, this command can also write a \
+            change request for each site:
 
               evenkeel order show up.order --reports reports --save requests
             """
@@ -128,8 +129,8 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
             let action = ([order.action.rawValue] + (order.nodes ?? [])).joined(separator: " ")
             var lines = [
                 sites.count > 1
-                    ? "Order: \(action), for \(sites.count.counted("site"))"
-                    : "Order \(sites.first?.serial ?? order.serial): \(action), for \(sites.first?.name ?? "every site with cluster \(order.cluster)")"
+                    ? "Order (action: \(action)) for \(sites.count.counted("site"))"
+                    : "Order \(sites.first?.serial ?? order.serial) (action: \(action)) for \(sites.first?.name ?? "any site with cluster ID \(order.cluster)")"
             ]
             let plan = try order.plan.map { try ParsedPlanWithRawJSON(text: $0, named: file).plan }
             lines += try risks(of: order, plan)
@@ -163,8 +164,8 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
         guard order.action.hasTarget else { return place }
         let target =
             site.targetOrder.map { "the order with ID \($0.prefix(10))" } ?? site.targetRun
-            ?? "the work of all earlier orders"
-        return "\(place); acts on \(target)"
+            ?? "all work started by earlier orders"
+        return "\(place); applies to \(target)"
     }
 
     /// Lists the plan's waves and full playbook, for the user to review before signing. Nothing is left out, because
@@ -186,15 +187,25 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
     private static func lines(_ work: StagedWork) -> [String] {
         let stops = work.through.isEmpty ? "" : ", through \(work.through.joined(separator: ", "))"
         return [
-            "\(work.title)\(stops), on \(work.selector.map { "nodes matching \($0)" } ?? "all nodes"). Each site makes its own plan.",
+            "Work to run: \(work.title)\(stops), on \(work.selector.map { "nodes matching \($0)" } ?? "all nodes"). Each site creates its own plan.",
             work.maxOut.map { "At most \($0) of the nodes can be unavailable at once." }
                 ?? "Each site's own limits apply.",
-            "A stage starts once the earlier sites have been healthy for \(DurationFormatter.text(.seconds(work.waitSeconds))).",
+            "Each stage starts once all sites in earlier stages have been healthy for \(DurationFormatter.text(.seconds(work.waitSeconds))).",
             work.untested == .hold
-                ? "A site waits if it has a kind of node or an update that no earlier site has tested."
-                : "A site starts even if it has a kind of node or an update that no earlier site has tested.",
-            work.deskKey.map { "Only this desk key can authorize a site to start: \($0)" }
-                ?? "Start signals are not signed: anyone with write access to a site's directory can start it early.",
+                ? """
+                A site does not start until each of its node types and updates has been tested at an earlier site.
+                """
+                : "A site starts even if it has a node type or an update that was not tested at an earlier site.",
+            work.deskKey.map {
+                """
+                Sites start only after receiving a start signal signed with the key of the desk (the management \
+                host): \($0)
+                """
+            }
+                ?? """
+                Anyone who can write to a site's directory can start the rollout there early, because the message that \
+                tells a site to start is not signed.
+                """,
         ] + PlaybookSourceRenderer(work.playbook).lines
     }
 
@@ -203,27 +214,29 @@ struct WorkOrderShowCommand: AsyncParsableCommand {
         var lines: [String] = []
         if let program = order.newProgram {
             lines += [
-                "THIS ORDER REPLACES THE AGENT BINARY. The new binary gets all of the site's keys, including for later orders:",
+                "THIS ORDER REPLACES THE AGENT BINARY. The new binary gets access to all of the site's keys, and also executes later orders:",
                 "    \(program.path), \(ByteCount.text(UInt64(clamping: program.bytes))), SHA-256 \(program.sha256)",
-                "    The new binary must send its first report within \(order.trialSeconds ?? WorkOrder.defaultTrialSeconds) s.",
+                "    The new binary must send its first report within \(order.trialSeconds ?? WorkOrder.defaultTrialSeconds) seconds.",
             ]
         }
         let playbooks = try order.playbooks(named: file)
         for warning in playbooks.compactMap(\.operatorStepWarning) {
-            lines += ["\(warning)", "This order runs only if the site's config sets `allowOperatorSteps: true`."]
+            lines += ["\(warning)", "The site will run this order only if its config sets `allowOperatorSteps: true`."]
         }
         let secrets = Set(playbooks.flatMap { $0.parsed?.secretInputs ?? [] }).sorted()
         if !secrets.isEmpty {
             lines.append("The order's scripts receive these site secrets: \(secrets.joined(separator: ", "))")
         }
-        let files = tryOrLog { try order.siteFiles() } ?? ["those under `upload` below"]
+        let files = tryOrLog { try order.siteFiles() } ?? ["see the `upload` entries below"]
         if !files.isEmpty {
             lines.append("The order uploads these site files to the nodes: \(files.joined(separator: ", "))")
         }
-        if plan?.request.deletesNode == true { lines.append("The order deletes the Node after draining it.") }
-        for site in order.sites ?? [] { lines += (site.waivers ?? []).map { "At \(site.name), it waives \($0)" } }
+        if plan?.request.deletesNode == true { lines.append("The order deletes the Node object after the drain.") }
+        for site in order.sites ?? [] { lines += (site.waivers ?? []).map { "Waived at \(site.name): \($0)" } }
         return lines
-            + (plan?.policy.waivers.map { "\($0.text)" } ?? order.staged?.waivers ?? []).map { "It waives \($0)" }
+            + (plan?.policy.waivers.map { "\($0.text)" } ?? order.staged?.waivers ?? []).map {
+                "The order waives \($0)"
+            }
     }
 }
 

@@ -12,10 +12,11 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
         commandName: "deliver",
         abstract: "Deliver a signed order to its sites' directories, stage by stage.",
         discussion: """
-            A stage can start once all earlier sites are done, have stayed healthy for the order's wait period, and \
-            are still reporting. A site that may have started and is not known to be healthy blocks all others. Repeat \
-            the command until all sites are done, for example every ten minutes from a timer. An order supersedes \
-            earlier orders at each of its sites that has not started, even in a dry run.
+            A stage starts once all sites in earlier stages are done, have stayed healthy for the order's wait period, \
+            and are still reporting. If a site may have started and Evenkeel cannot confirm that it is healthy, all \
+            other sites wait. Rerun this command, for example every ten minutes, until all sites are done.
+
+            Note that --dry-run also delivers the order, so it replaces any earlier order that a site has not started.
 
               evenkeel order deliver up.order --reports reports --to orders --dry-run
               evenkeel order deliver up.order --reports reports --to orders
@@ -44,11 +45,11 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
     )
     var to: String
 
-    @Flag(help: "Have all sites plan and report whether they are ready, without starting.")
+    @Flag(help: "Have every site create its plan and report whether it is ready, without starting a run.")
     var dryRun = false
 
     @Option(
-        help: "Accept only reports signed with the key that this file lists for their site.",
+        help: "A file that lists each site's signing key. Reports not signed with the listed key are rejected.",
         completion: .file()
     )
     var signers: String?
@@ -56,8 +57,8 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
     @Option(
         help: ArgumentHelp(
             """
-            Keep a site from starting, and let later stages proceed without it: SITE, SITE=YYYY-MM-DD to postpone it \
-            through that day, or SITE=now to end the postponement. The desk remembers this setting.
+            Hold a site back and let later stages proceed without it. Use SITE for no end date, SITE=YYYY-MM-DD to \
+            postpone through that day, or SITE=now to end the postponement. The setting persists between invocations.
             """,
             valueName: "site"
         )
@@ -73,7 +74,10 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
             try source.requireSignature()
             if order.staged == nil, dryRun || !postpone.isEmpty {
                 throw CommandError(
-                    "\(dryRun ? "--dry-run" : "--postpone"): requires a staged order: remove this option",
+                    """
+                    \(dryRun ? "--dry-run" : "--postpone") works only for orders that define rollout stages, and this \
+                    order has none; remove the option
+                    """,
                     code: .usage
                 )
             }
@@ -97,7 +101,7 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
                 Console.printNote("evenkeel: \(problem)")
             }
             if let problem = delivery.recordProblem {
-                Console.printNote("evenkeel: the desk cannot record this delivery: \(problem)")
+                Console.printNote("evenkeel: cannot record this delivery: \(problem)")
             }
             if screen.needsAttention || !delivery.writeErrors.isEmpty { throw ExitCode.failure }
         }
@@ -113,7 +117,7 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
             guard names.contains(parts[0]) else {
                 let fix = SpellingSuggestion.nearest(to: parts[0], in: names).map { "did you mean \($0)?" }
                 throw CommandError(
-                    "--postpone \(text) does not match a site in \(file): \(fix ?? "see `evenkeel order show`")",
+                    "--postpone '\(text)' does not match any site in \(file); \(fix ?? "list the order's sites with `evenkeel order show`")",
                     code: .usage
                 )
             }
@@ -121,7 +125,10 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
                 let end = parts.count == 1
                     ? order.notAfter : parts[1] == "now" ? Instant(milliseconds: 0) : Instant(deadline: parts[1])
             else {
-                throw CommandError("--postpone \(text): has no date: write it as \(parts[0])=2027-06-30", code: .usage)
+                throw CommandError(
+                    "--postpone '\(text)' has a missing or invalid date: use the form \(parts[0])=2027-06-30",
+                    code: .usage
+                )
             }
             if end > order.notAfter {
                 Console.printNote(
@@ -129,7 +136,10 @@ struct WorkOrderDeliverCommand: AsyncParsableCommand {
                 )
             }
             if ends.updateValue(end, forKey: parts[0]) ?? end != end {
-                throw CommandError("--postpone \(text): \(parts[0]) is given twice: keep one date", code: .usage)
+                throw CommandError(
+                    "--postpone '\(text)' conflicts with an earlier --postpone for \(parts[0]): specify only one date",
+                    code: .usage
+                )
             }
         }
         return ends

@@ -33,7 +33,7 @@ extension WorkOrderMakeCommand {
     {
         if isGroup, clusterID != nil || serial != nil || action == .note || program != nil && action != .renew {
             throw CommandError(
-                "--cluster-id, --serial, --action note and a run with --program require a single site: pass that site's directory to --reports",
+                "--cluster-id, --serial and --action note apply to a single site, as does --program without --action renew; point --reports at that site's directory",
                 code: .usage
             )
         }
@@ -79,7 +79,10 @@ extension WorkOrderMakeCommand {
             $0[0] < $1[0]
         }) where clones.count > 1 {
             Console.printNote(
-                "evenkeel: \(clones.joined(separator: ", ")) share a cluster ID: check that they are different clusters"
+                """
+                evenkeel: sites \(clones.joined(separator: ", ")) report the same cluster ID; verify that they really \
+                are separate clusters
+                """
             )
         }
         return sites
@@ -90,17 +93,25 @@ extension WorkOrderMakeCommand {
         among reports: [RemoteSiteReport],
         isGroup: Bool
     ) throws -> [OrderRecipient] {
-        if try Self.isPlan(file) { throw CommandError("--action \(action.rawValue): takes no plan", code: .usage) }
+        if try Self.isPlan(file) {
+            throw CommandError("--action \(action.rawValue) does not take a plan", code: .usage)
+        }
         let target = try WorkOrderFile(file)
         guard target.order.staged != nil, let sites = target.order.sites else {
             throw CommandError(
-                "\(file) is not a staged order: omit this file, and specify the site with --reports"
+                """
+                \(file) does not define rollout stages, so it cannot be used to select sites. Omit it, and pass the \
+                site's directory to --reports
+                """
             )
         }
         let chosen = sites.filter { isGroup || $0.name == reports[0].site }
         if chosen.isEmpty {
             throw CommandError(
-                "\(file) is not addressed to \(reports[0].site): specify one of the order's sites with --reports"
+                """
+                \(file) is not addressed to \(reports[0].site), the site given with --reports; specify a site that \
+                the order is addressed to
+                """
             )
         }
         return chosen.map { site in
@@ -116,14 +127,17 @@ extension WorkOrderMakeCommand {
     private func requireOneSite(_ sites: [OrderRecipient], among reports: [RemoteSiteReport]) throws {
         guard sites.count == 1, let report = reports.first(where: { $0.site == sites[0].name }) else {
             throw CommandError(
-                "--action \(action.rawValue) requires a single site: pass that site's directory to --reports",
+                """
+                --action \(action.rawValue) applies to one site at a time; select the site by pointing --reports at \
+                the directory that holds only its reports
+                """,
                 code: .usage
             )
         }
         let known = report.run?.failedNodes?.map(\.name) ?? []
         for node in nodes where !known.isEmpty && !known.contains(node) {
             Console.printNote(
-                "evenkeel: warning: \(report.site) has not reported \(node) as failed; reported failures: \(known.joined(separator: ", "))"
+                "evenkeel: warning: site \(report.site) does not list \(node) as failed, only \(known.joined(separator: ", ")); check the node name"
             )
         }
     }
@@ -135,7 +149,9 @@ extension WorkOrderMakeCommand {
 
     private static func stagedSettings(in file: String) throws -> StagedOrderSettings {
         if try isPlan(file) {
-            throw CommandError("\(file): a plan applies to one site: pass that site's directory to --reports")
+            throw CommandError(
+                "--reports must name a single site's directory, because the plan \(file) applies to only one site"
+            )
         }
         return try StagedOrderSettings.load(file: file, text: text(of: file))
     }
@@ -147,6 +163,11 @@ extension WorkOrderMakeCommand {
     ) throws -> RemoteSiteReport {
         if let report = reports.first(where: { $0.site == site }) { return report }
         let fix = SpellingSuggestion.nearest(to: site, in: reports.map(\.site)).map { "did you mean \($0)?" }
-        throw CommandError("\(file): \(site) has sent no report: \(fix ?? "wait for the site's first report")")
+        throw CommandError(
+            """
+            \(file) lists site '\(site)', but no report from that site was found; \
+            \(fix ?? "wait for the site's first report")
+            """
+        )
     }
 }

@@ -51,8 +51,8 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     @Argument(
         help: """
-            A YAML file with stages, maintenance or a note; the order to act on; or a plan from `evenkeel plan … \
-            --save FILE`.
+            One of: a YAML file that defines rollout stages, recurring maintenance or an incident note; an existing \
+            order to act on; or a plan saved with `evenkeel plan … --save FILE`.
             """,
         completion: .file()
     )
@@ -68,7 +68,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     var site: String?
 
     @Option(
-        help: "Accept only reports signed with the key that this file lists for the site.",
+        help: "A file that lists each site's signing key. Reports not signed with the listed key are rejected.",
         completion: .file()
     )
     var signers: String?
@@ -79,13 +79,16 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     @Option(help: "The serial number. Must be higher than that of the site's last order.")
     var serial: Int?
 
-    @Option(help: "The earliest time that the site may start, as YYYY-MM-DDT22:00:00Z.")
+    @Option(help: "The earliest start time, for example 2027-03-13T22:00:00Z.")
     var notBefore: String?
 
     @Option(
         name: .customLong("valid-for"),
         help: ArgumentHelp(
-            "How long the order is valid, for example 72h. Defaults to 168h per stage, plus the waits.",
+            """
+            How long the order is valid, for example 72h. Defaults to 168h per stage, plus the wait period between \
+            stages.
+            """,
             valueName: "time"
         )
     )
@@ -105,7 +108,12 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     )
     var program: String?
 
-    @Option(help: "With --program: how soon the new binary must send a report, for example 10m.")
+    @Option(
+        help: """
+            How long a site has to report back after installing the binary given with --program, for example 10m. If \
+            it misses the deadline, it reverts to the previous binary.
+            """
+    )
     var reportWithin: String?
 
     @Option(help: "The reason for the order, shown to staff at each of its sites.")
@@ -120,10 +128,10 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     private func checkNodeOptions() throws {
         if action.needsNodes, nodes.isEmpty || site == nil {
-            throw CommandError("--action \(action.rawValue): needs --node and --reports", code: .usage)
+            throw CommandError("--action \(action.rawValue) requires --node and --reports", code: .usage)
         }
         if !action.needsNodes, !nodes.isEmpty {
-            throw CommandError("--node: needs --action skip or undo", code: .usage)
+            throw CommandError("--node requires --action skip or undo", code: .usage)
         }
     }
 
@@ -200,13 +208,15 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         }
         do { try order.validateContent() } catch {
             throw CommandError(
-                "the site would refuse this order, which \(error): keep the file under the playbook's directory, or use an absolute path"
+                "the site would reject this order because \(error). Keep the file under the playbook's directory, or use an absolute path"
             )
         }
         for report in recipients {
             if let refusal = try report.limits?.refusal(of: order) {
                 throw CommandError(
-                    "\(recipients.count == 1 ? "the site" : report.site) would refuse this order, which \(refusal)"
+                    """
+                    \(recipients.count == 1 ? "the site" : report.site) would reject this order, because \(refusal)
+                    """
                 )
             }
             if order.staged != nil, let problem = report.nextWindow?.problem(forOrderUntil: order.notAfter) {
@@ -223,7 +233,11 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     /// warning, because the remote agent checks the selector again.
     private static func nodes(inSnapshot file: String) -> [Node] {
         do { return try Cluster(snapshots: [file], startFirst: .off).nodes } catch {
-            Console.printNote("evenkeel: selector not checked: cannot read the snapshot: \(error)")
+            Console.printNote(
+                """
+                evenkeel: warning: the node selector was not checked, because the site's snapshot could not be read (\(error))
+                """
+            )
             return []
         }
     }
@@ -239,22 +253,27 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             }
         }
         for path in try standing.requiredSiteFiles() {
-            Console.printNote("evenkeel: a standing order cannot include files, so the site must already have \(path)")
+            Console.printNote(
+                "evenkeel: a standing order cannot carry files; make sure that \(path) exists at the site"
+            )
         }
         return standing
     }
 
     private func endOfStandingOrder(after start: Instant) throws -> Instant? {
         guard let until else { return nil }
-        guard action == .maintain else { throw CommandError("--until: needs --action maintain", code: .usage) }
+        guard action == .maintain else { throw CommandError("--until requires --action maintain", code: .usage) }
         guard let end = Instant(deadline: until) else {
             throw CommandError(
-                "--until \(until): is not a date: write it as \(TypedTime.examples)",
+                "--until '\(until)' is not a valid date: use a value such as \(TypedTime.examples)",
                 code: .usage
             )
         }
         guard end > start else {
-            throw CommandError("--until \(until) is earlier than the order can start: use a later date", code: .usage)
+            throw CommandError(
+                "--until \(until) is before the order's earliest start time: use a later date",
+                code: .usage
+            )
         }
         return end
     }
@@ -265,7 +284,12 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
             return nil
         }
         guard let report = try await readReports(in: site, isOneSite: true, at: now).latest(now: now) else {
-            throw CommandError("\(site): contains no site report: pass --cluster-id and --serial")
+            throw CommandError(
+                """
+                cannot identify the site, because \(site) contains no report from it. Fetch a report, or pass the \
+                cluster's ID with --cluster-id and the order's serial number with --serial
+                """
+            )
         }
         return report
     }
@@ -285,14 +309,14 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     private func validity(at now: Instant) throws -> (start: Instant?, end: Instant) {
         guard let length = valid.map({ DurationSyntax.parse($0) }) ?? Self.defaultValidity else {
             throw CommandError(
-                "--valid-for \(valid ?? ""): is not a duration: write it as 72h, up to 8760h",
+                "--valid-for '\(valid ?? "")' is not a valid duration: use a value such as 72h, up to 8760h",
                 code: .usage
             )
         }
         let start = try notBefore.map { text in
             guard let start = TypedTime(text)?.start(in: .current) else {
                 throw CommandError(
-                    "--not-before \(text): is not a time: write it as \(TypedTime.examples)",
+                    "--not-before '\(text)' is not a valid time: use a value such as \(TypedTime.examples)",
                     code: .usage
                 )
             }
@@ -314,7 +338,12 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         let files = try carried.paths.compactMap { path -> WorkOrderAttachment? in
             let location = carried.localPath(of: path)
             if FileManager.default.fileExists(atPath: location) { return try readAttachment(path, at: location) }
-            Console.printNote("evenkeel: \(location) is not on this host, so the site must already have the file")
+            Console.printNote(
+                """
+                evenkeel: \(location) was not found on this host and is not included in the order; make sure that it \
+                exists at the site
+                """
+            )
             return nil
         }
         return files.isEmpty ? nil : files
@@ -322,11 +351,16 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
 
     private func programFile() throws -> WorkOrderAttachment? {
         guard let program else {
-            if action == .renew { throw CommandError("specify the new binary with --program FILE", code: .usage) }
+            if action == .renew {
+                throw CommandError(
+                    "--action renew replaces the site's evenkeel binary; pass the new one with --program FILE",
+                    code: .usage
+                )
+            }
             return nil
         }
         guard [.run, .renew].contains(action) else {
-            throw CommandError("--program: needs a plan or --action renew", code: .usage)
+            throw CommandError("--program can be used only with --action run or --action renew", code: .usage)
         }
         let path = URL(fileURLWithPath: program).standardizedFileURL.path
         return try readAttachment(path, at: path)
@@ -344,7 +378,7 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         if program == nil { throw CommandError("--report-within: needs --program", code: .usage) }
         guard let length = DurationSyntax.parse(reportWithin) else {
             throw CommandError(
-                "--report-within \(reportWithin): is not a duration: write it as 10m, up to 8760h",
+                "--report-within '\(reportWithin)' is not a valid duration: use a value such as 10m, up to 8760h",
                 code: .usage
             )
         }
@@ -362,7 +396,9 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
         let file = try inputFile("note.yaml")
         let note = try IncidentNoteSettings.load(file: file, text: Self.text(of: file))
         if IncidentID(note.incident) == nil {
-            throw CommandError("\(file): \(note.incident) is not an incident ID: copy one from the report's appendix")
+            throw CommandError(
+                "\(file): '\(note.incident)' is not an incident ID; copy the ID from the report's appendix"
+            )
         }
         do { _ = try HistoryNoteCommand.parse(note.arguments) } catch {
             throw CommandError("\(file): \(HistoryNoteCommand.message(for: error))")
@@ -371,13 +407,18 @@ struct WorkOrderMakeCommand: AsyncParsableCommand {
     }
 
     func inputFile(_ example: String) throws -> String {
-        guard let plan else { throw CommandError("specify the file: evenkeel order make \(example) …", code: .usage) }
+        guard let plan else {
+            throw CommandError(
+                "no input file given: specify one, as in `evenkeel order make \(example) …`",
+                code: .usage
+            )
+        }
         return plan
     }
 
     private func planSource() throws -> ParsedPlanWithRawJSON? {
         guard action == .run else {
-            if plan != nil { throw CommandError("--action \(action.rawValue): takes no plan", code: .usage) }
+            if plan != nil { throw CommandError("--action \(action.rawValue) does not take a plan", code: .usage) }
             return nil
         }
         let plan = try inputFile("plan.json")

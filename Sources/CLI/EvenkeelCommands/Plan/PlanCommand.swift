@@ -40,16 +40,17 @@ struct UpgradeOptions: ParsableArguments {
 
     @Flag(
         help: """
-            Let workers skip minor versions where the Kubernetes version skew policy allows it. Not officially \
-            supported by kubeadm, k3s and others.
+            Let workers skip minor versions where the Kubernetes version skew policy allows it. This is not officially \
+            supported by kubeadm, k3s and similar tools.
             """
     )
     var skipMinors = false
 
     @Flag(
         help: """
-            Run a trial: upgrade only the control plane, which emulates the old version. Afterward, `evenkeel run \
-            --finish-upgrade` upgrades the whole cluster, or `evenkeel run --rollback` rolls back to the old version.
+            Plan a trial: upgrade only the control plane, which then emulates the old version. Afterward, use \
+            `evenkeel run --finish-upgrade` to upgrade the whole cluster, or `evenkeel run --rollback` to return to \
+            the old version.
             """
     )
     var trial = false
@@ -96,7 +97,7 @@ struct PlanUpgradeCommand: PlanningSubcommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             guard let version = Version(upgrade.target) else {
-                throw CommandError("--to \(upgrade.target): is not a version: write it as 1.36.2", code: .usage)
+                throw CommandError("--to '\(upgrade.target)' is not a valid version: use the form 1.36.2", code: .usage)
             }
             let stops = try IntermediateUpgradeVersions(upgrade.stops, before: version)
             if upgrade.trial { return try await planTrial(of: version) }
@@ -107,8 +108,8 @@ struct PlanUpgradeCommand: PlanningSubcommand {
     private func planTrial(of version: Version) async throws {
         if selection.selector != nil || !selection.nodes.named.isEmpty || !upgrade.stops.isEmpty {
             throw CommandError(
-                "--trial always covers the whole control plane and one minor version: remove --selector, --node, "
-                    + "--skip and --through",
+                "--trial always covers all control-plane nodes and exactly one minor version, so it cannot be "
+                    + "combined with --selector, --node, --skip or --through",
                 code: .usage
             )
         }
@@ -119,7 +120,7 @@ struct PlanUpgradeCommand: PlanningSubcommand {
 struct PlanMaintenance: PlanningSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "maintenance",
-        abstract: "Plan to take all or selected nodes out of service once, for a patch, reboot or repair.",
+        abstract: "Plan maintenance, such as a patch, reboot or repair, for all or selected nodes.",
         discussion: """
             Planning makes no changes. Without --node or --selector, the plan covers all nodes.
 
@@ -158,21 +159,27 @@ struct PlanMaintenance: PlanningSubcommand {
 
 /// Command-line options for replacing a node: the new node, and whether to delete the old Node object.
 struct NodeReplacementOptions: ParsableArguments {
-    @Option(name: .customLong("with"), help: "The replacement node, if it has already joined the cluster.")
+    @Option(
+        name: .customLong("with"),
+        help: ArgumentHelp(
+            "The replacement node. Omit it if that node has not joined the cluster yet.",
+            valueName: "node"
+        )
+    )
     var replacement: String?
 
-    @Flag(help: "Delete the Node object after the drain. By default, it remains cordoned.")
+    @Flag(help: "Delete the Node object after the drain. By default, the node is kept and stays cordoned.")
     var deleteNode = false
 }
 
 struct PlanNodeReplacementCommand: PlanningSubcommand {
     static let configuration = CommandConfiguration(
         commandName: "replace",
-        abstract: "Plan to drain a node permanently, even if it is not Ready.",
+        abstract: "Plan the permanent removal of a node, even one that is NotReady.",
         discussion: """
-            Planning makes no changes. The node will not return, so the plan places no pods on it. Before the first \
-            eviction, the run copies its labels, taints and annotations to the replacement node. Machine-specific \
-            metadata, such as the hostname, is not copied.
+            Planning makes no changes. The old node will not return, so the plan places no pods on it. Before the \
+            first eviction, the run copies the old node's labels, taints and annotations to the replacement node. \
+            Machine-specific metadata, such as the hostname, is not copied.
 
               evenkeel plan replace worker-7
               evenkeel plan replace worker-7 --with worker-21 --delete-node
@@ -202,7 +209,7 @@ struct PlanNodeReplacementCommand: PlanningSubcommand {
         try await CommandErrorHandler.reporting {
             let replacement = replacing.replacement
             if node == replacement {
-                throw CommandError("--with \(node): a node cannot replace itself: specify another", code: .usage)
+                throw CommandError("\(node) cannot replace itself: specify a different node with --with", code: .usage)
             }
             try await plan(.replacement(of: node, with: replacement, deletesNode: replacing.deleteNode))
         }

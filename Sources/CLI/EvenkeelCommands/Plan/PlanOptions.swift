@@ -8,7 +8,7 @@ struct PlanOptions: ParsableArguments {
     )
     var playbook: String?
 
-    @Flag(help: "Also log in to each node and check that the playbook can succeed there. Makes no changes.")
+    @Flag(help: "Also log in to each node and run the playbook's preflight checks. Makes no changes.")
     var ssh = false
 
     @Option(name: .customLong("input"), help: "Set a playbook input, as NAME=VALUE.")
@@ -19,7 +19,7 @@ struct PlanOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "Instead of the plan, show why this node is not in an earlier wave.",
+            "Explain why this node is not in an earlier wave, instead of showing the plan.",
             valueName: "node"
         )
     )

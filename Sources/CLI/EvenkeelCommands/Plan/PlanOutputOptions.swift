@@ -10,7 +10,7 @@ enum PlanOutputFormat: String, ExpressibleByArgument, CaseIterable {
 
 /// Command-line options for the format and the level of detail of a plan's output.
 struct PlanOutputOptions: ParsableArguments {
-    @Flag(help: "Show full details: all waves, all names, notes, and plan quality.")
+    @Flag(help: "Show full details: all waves, names and notes, and how close the plan is to optimal.")
     var verbose = false
 
     @Flag(help: "For each wave, list where each pod moves and which PodDisruptionBudgets are exhausted.")

@@ -21,7 +21,7 @@ struct PlanShowCommand: AsyncParsableCommand {
     @Argument(help: "The plan file.", completion: .file())
     var file: String
 
-    @Flag(help: "Show the playbook with all its scripts and inputs, as the nodes receive them.")
+    @Flag(help: "Show the playbook with all its scripts and inputs, exactly as it runs on the nodes.")
     var scripts = false
 
     @OptionGroup var detail: PlanOutputOptions

@@ -19,7 +19,7 @@ struct PolicyOptions<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments {
             Waive an obstacle, for example "bare-pod shop/debug until YYYY-MM-DD: not needed". Adds to the waivers in \
             the config file. Repeatable.
             """,
-            valueName: "rule subject until date: reason"
+            valueName: "waiver"
         ),
         transform: { try Waiver(text: $0) }
     )
@@ -36,7 +36,10 @@ struct PolicyOptions<Scope: PolicyFlagsAcceptedByCommand>: ParsableArguments {
     func policy(over settings: PolicySettings, file: String, at now: Instant) throws -> MaintenancePolicy {
         if let expired = waivers.first(where: { $0.expires <= now }) {
             throw CommandError(
-                "--waive \(expired.rule.rawValue) \(expired.subject): expired on \(expired.until): use a later date",
+                """
+                the waiver for '\(expired.rule.rawValue) \(expired.subject)' expired on \(expired.until); specify a \
+                later date in --waive
+                """,
                 code: .usage
             )
         }

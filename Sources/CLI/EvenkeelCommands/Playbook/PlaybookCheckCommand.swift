@@ -5,11 +5,11 @@ import Operations
 struct PlaybookCheckCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Validate the structure, script syntax and uploaded files of playbooks.",
+        abstract: "Validate playbooks: their structure, their script syntax and the files they upload.",
         discussion: """
-            Nothing is executed. Every error includes the file, line and fix. Files with variables in their names are \
-            checked by `evenkeel stage` and `evenkeel run`, once the values are known. Bash syntax in an sh script and \
-            undefined variables are reported as warnings.
+            Checks each playbook without running it. Every error gives the file, line and fix. If the playbook refers \
+            to a file by a path that contains variables, that file is checked later, by `evenkeel stage` or `evenkeel \
+            run`. Undefined variables and Bash syntax in sh scripts produce warnings.
 
               evenkeel playbook check playbooks/*.yaml
               evenkeel playbook check kernel.yaml --output json
@@ -34,7 +34,9 @@ struct PlaybookCheckCommand: AsyncParsableCommand {
             }
             let bad = lines.filter { !$0.problems.isEmpty }.count
             if bad > 0 {
-                throw CommandError("\(bad) of \(lines.count) playbooks are invalid: fix the problems listed")
+                throw CommandError(
+                    "validation failed for \(bad) of \(lines.count) playbooks: fix the problems listed above"
+                )
             }
         }
     }

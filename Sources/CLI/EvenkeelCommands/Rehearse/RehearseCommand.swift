@@ -19,9 +19,9 @@ struct RehearseCommand: AsyncParsableCommand {
         discussion: """
             Makes no changes. Each simulated run injects different faults: slow nodes, nodes that do not return, \
             failing steps, slow image pulls, an unreachable API server, or a killed Evenkeel process. The same seed \
-            produces the same runs. Timings are based on earlier runs on this cluster, if any. The output ends with \
-            each fault and its rate. With lost-node, a node does not return from maintenance; with dead-node, a node \
-            fails spontaneously.
+            produces the same runs. Timings are based on earlier runs on this cluster, if any. The output ends with a \
+            list of the faults and their rates. The lost-node fault means that a node does not return from \
+            maintenance; dead-node means that a node fails spontaneously.
 
               evenkeel rehearse plan.json
               evenkeel rehearse plan.json --window 4h --require 95%
@@ -63,7 +63,7 @@ struct RehearseCommand: AsyncParsableCommand {
     )
     var faults: [String] = []
 
-    @Flag(help: "Skip the suggestions and the single-node failure tests, for a faster result.")
+    @Flag(help: "Skip the suggestions and the node failure scenarios, for a faster result.")
     var quick = false
 
     @Option(
@@ -89,7 +89,7 @@ struct RehearseCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             guard (1...100_000).contains(nights) else {
-                throw CommandError("--runs \(nights) must be between 1 and 100000", code: .usage)
+                throw CommandError("--runs must be between 1 and 100000 (got \(nights))", code: .usage)
             }
             let wanted = try requiredShare()
             let rates = try FaultProbabilities(faults)
@@ -132,7 +132,7 @@ struct RehearseCommand: AsyncParsableCommand {
                 measured.isComplete || plan.playbook == nil
                 ? []
                 : [
-                    "Until runs have measured this cluster, the simulation uses a wide range of default timings, so its estimate can be much longer than the plan's."
+                    "This cluster has too few recorded runs, so the simulation uses a wide range of default timings and may predict a much longer run than the plan does."
                 ]
             try show(
                 report,
@@ -201,7 +201,7 @@ struct RehearseCommand: AsyncParsableCommand {
     private func requiredShare() throws -> Double? {
         guard let require else { return nil }
         guard case .percent(let percent)? = CountOrPercent(require), (0...100).contains(percent) else {
-            throw CommandError("--require \(require): is not a percentage: write it as 95%", code: .usage)
+            throw CommandError("--require '\(require)' is not a valid percentage: use the form 95%", code: .usage)
         }
         return Double(percent) / 100
     }
@@ -210,7 +210,7 @@ struct RehearseCommand: AsyncParsableCommand {
         guard let window else { return settings.windows.map(\.minutes).min().map { Double($0) * 60 } }
         guard let length = DurationSyntax.parse(window) else {
             throw CommandError(
-                "--window \(window): is not a duration: write it as 4h or 90m, up to 8760h",
+                "--window '\(window)' is not a valid duration: use a value such as 4h or 90m, up to 8760h",
                 code: .usage
             )
         }

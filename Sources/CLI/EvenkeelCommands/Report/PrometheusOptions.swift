@@ -35,7 +35,7 @@ struct PrometheusOptions: ParsableArguments {
         for text in query {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
             guard parts.count == 2, parts[0].split(separator: "/").count == 2, let prometheus else {
-                throw CommandError("--query \(text): write it as NAMESPACE/NAME=QUERY", code: .usage)
+                throw CommandError("--query '\(text)' is not valid: use the form NAMESPACE/NAME=QUERY", code: .usage)
             }
             series.commandLineProbes.append(
                 AvailabilityProbeSettings(

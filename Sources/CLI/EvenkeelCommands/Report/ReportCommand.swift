@@ -12,9 +12,9 @@ struct ReportCommand: AsyncParsableCommand {
             service.
             """,
         discussion: """
-            Uses the data that runs and `evenkeel watch` have recorded on this host. Without a period, the report \
-            covers a single run: by default the latest, or the one stored in the cluster if this host has none. SLOs \
-            are read from the config file.
+            The report is based on data recorded on this host during runs and by `evenkeel watch`. If you specify no \
+            period, it covers a single run: by default the latest on this host or, if there is none, the run stored in \
+            the cluster. SLOs are read from the config file.
 
               evenkeel report
               evenkeel report --run run-20260731090000-3fa9c1 --output json
@@ -44,7 +44,12 @@ struct ReportCommand: AsyncParsableCommand {
     )
     var workloads: [String] = []
 
-    @Flag(help: "Include all workloads. By default, a report with `report.customer` includes only those with an SLO.")
+    @Flag(
+        help: """
+            Include all workloads. By default, if `report.customer` is set in the config file, only workloads with an SLO \
+            are included.
+            """
+    )
     var allWorkloads = false
 
     @Option(name: .customLong("node"), help: "Include only this node. Repeatable.")
@@ -69,10 +74,10 @@ struct ReportCommand: AsyncParsableCommand {
 
     mutating func validate() throws {
         if runID != nil, period.isSet {
-            throw ValidationError("--run and a period cannot be used together: use one of them")
+            throw ValidationError("--run cannot be used with --month, --last or --from/--to")
         }
         if noAppendix, output != .html, output != .markdown {
-            throw ValidationError("--no-appendix needs --output html or --output markdown")
+            throw ValidationError("--no-appendix requires --output html or --output markdown")
         }
         if evidence, !workloads.isEmpty || table ?? .evidence != .evidence || output == .openmetrics || noAppendix {
             throw ValidationError(
@@ -80,12 +85,14 @@ struct ReportCommand: AsyncParsableCommand {
             )
         }
         if allWorkloads, !workloads.isEmpty {
-            throw ValidationError("--all-workloads and --workload: use only one")
+            throw ValidationError("--all-workloads and --workload cannot be used together")
         }
-        if let table, output != .csv { throw ValidationError("--table \(table.rawValue) needs --output csv") }
-        if !workloads.isEmpty, !nodes.isEmpty { throw ValidationError("--workload and --node: use only one") }
+        if let table, output != .csv { throw ValidationError("--table \(table.rawValue) requires --output csv") }
+        if !workloads.isEmpty, !nodes.isEmpty { throw ValidationError("--workload and --node cannot be used together") }
         if let workload = workloads.last, !workload.contains(where: { "/*?".contains($0) }) {
-            throw ValidationError("--workload \(workload): write it as NAMESPACE/NAME, for example shop/\(workload)")
+            throw ValidationError(
+                "--workload '\(workload)' must have the form NAMESPACE/NAME, for example shop/\(workload)"
+            )
         }
     }
 
@@ -95,7 +102,7 @@ struct ReportCommand: AsyncParsableCommand {
             let inCluster = period.isSet ? nil : try await lookup.runInCluster(runID, unlessAt: records.location)
             if let inCluster {
                 Console.printNote(
-                    "evenkeel: showing \(inCluster.id) as stored in the cluster; only \(inCluster.user) has the health data and latest evictions"
+                    "evenkeel: showing the copy of \(inCluster.id) stored in the cluster; health data and the latest evictions are available only on the original host (\(inCluster.user))"
                 )
             }
             if evidence || period.isSet || !workloads.isEmpty || !nodes.isEmpty || output.needsPeriodReport

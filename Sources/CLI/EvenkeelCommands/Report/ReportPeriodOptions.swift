@@ -28,7 +28,7 @@ struct ReportPeriodOptions: ParsableArguments {
     mutating func validate() throws {
         let selectorCount = [month != nil, last != nil, from != nil || to != nil].count(where: \.self)
         if selectorCount > 1 {
-            throw ValidationError("--month, --last and --from/--to cannot be used together: use one of them")
+            throw ValidationError("only one of --month, --last and --from/--to can be used")
         }
         if to != nil, from == nil { throw ValidationError("--to needs --from") }
     }
@@ -37,7 +37,7 @@ struct ReportPeriodOptions: ParsableArguments {
         guard let timeZone else { return TimeZone.current }
         guard let zone = TimeZoneParser.zone(timeZone) else {
             throw CommandError(
-                "--time-zone \(timeZone): is unknown or ambiguous: \(TimeZoneParser.formatHint)",
+                "--time-zone '\(timeZone)' is unknown or ambiguous: \(TimeZoneParser.formatHint)",
                 code: .usage
             )
         }
@@ -48,7 +48,7 @@ struct ReportPeriodOptions: ParsableArguments {
     func period(_ zone: TimeZone, now: Instant) throws -> ReportPeriod? {
         if let month {
             guard let period = ReportPeriod(month: month, zone: zone) else {
-                throw CommandError("--month \(month): is not a month: write it as 2026-10", code: .usage)
+                throw CommandError("--month '\(month)' is not a valid month: use the form 2026-10", code: .usage)
             }
             return period
         }
@@ -60,14 +60,17 @@ struct ReportPeriodOptions: ParsableArguments {
         let start = try Self.parseInstant(from, "--from", zone)
         let end = try to.map { try Self.parseInstant($0, "--to", zone) } ?? now
         guard start < end else {
-            throw CommandError("--from \(from): must be before the end of the period", code: .usage)
+            throw CommandError("--from \(from) must be before the end of the period", code: .usage)
         }
         return ReportPeriod(TimeRange(from: start, to: end), name: "\(from) to \(to ?? "now")", zone: zone)
     }
 
     static func parseDuration(_ text: String, of option: String) throws -> Duration {
         guard let length = DurationSyntax.parse(text, in: .seconds(1) ... .seconds(100_000 * 86_400)) else {
-            throw CommandError("\(option) \(text): is not a duration: write it as 30d, 12h or 90m", code: .usage)
+            throw CommandError(
+                "\(option) '\(text)' is not a valid duration: use a value such as 30d, 12h or 90m",
+                code: .usage
+            )
         }
         return length
     }
@@ -75,7 +78,7 @@ struct ReportPeriodOptions: ParsableArguments {
     private static func parseInstant(_ text: String, _ option: String, _ zone: TimeZone) throws -> Instant {
         guard let instant = TypedTime(text)?.start(in: zone) else {
             throw CommandError(
-                "\(option) \(text): is not a date or a time: write it as \(TypedTime.examples)",
+                "\(option) '\(text)' is not a valid date or time: use the form \(TypedTime.examples)",
                 code: .usage
             )
         }

@@ -4,11 +4,12 @@ import Operations
 struct AbortCommand: StartResumeOrAbortCommand {
     static let configuration = CommandConfiguration(
         commandName: "abort",
-        abstract: "Abort the latest run permanently, uncordon its nodes where safe, and list the rest.",
+        abstract: "Abort the latest run permanently, uncordon its nodes where safe, and list those that stay cordoned.",
         discussion: """
-            A node is uncordoned if no step has started on it, if its maintenance is complete and it is Ready, or if \
-            every started step has an `undo` script, which is then run. Other nodes stay cordoned, and the output says \
-            why. An active run is first stopped safely, as with `evenkeel pause`.
+            A node is uncordoned in three cases: no playbook step has started on it; its maintenance is complete and \
+            it is Ready; or every step that started has an `undo` script, in which case those scripts run first. Other \
+            nodes stay cordoned, and the output says why. An active run is first stopped safely, as with `evenkeel \
+            pause`.
 
               evenkeel abort
               evenkeel abort --config evenkeel.yaml

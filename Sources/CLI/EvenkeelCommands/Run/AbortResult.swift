@@ -30,7 +30,7 @@ struct AbortResult: Encodable {
         switch format {
         case .json: Console.printResult(try PrintableJSON.text(of: self))
         case .text where cordonedNodes.isEmpty:
-            Console.printResult("\(run) is aborted: no nodes are left cordoned")
+            Console.printResult("\(run) was aborted: no nodes are left cordoned")
         case .text:
             for left in cordonedNodes { Console.printResult("\(left.node) stays cordoned: \(left.reason)") }
         }
@@ -38,10 +38,10 @@ struct AbortResult: Encodable {
         let names = cordonedNodes.map(\.node).joined(separator: ", ")
         let advice =
             cordonedNodes.count == 1
-            ? "\(names) stays cordoned: check it, then run"
-            : "\(cordonedNodes.count) of the run's nodes stay cordoned (\(names)): check them, then uncordon each, for example with"
+            ? "\(names) stays cordoned: check the node, then run"
+            : "\(cordonedNodes.count) nodes are still cordoned (\(names)): check each node, then uncordon it with a command like"
         throw CommandError(
-            "\(run) is aborted, but \(advice) `\(uncordonCommand)`",
+            "\(run) was aborted, but \(advice) `\(uncordonCommand)`",
             code: .halted
         )
     }

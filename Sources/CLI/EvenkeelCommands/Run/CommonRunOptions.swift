@@ -73,7 +73,7 @@ struct CommonRunOptions: ParsableArguments {
         where texts.contains(where: {
             $0.allSatisfy(\.isWhitespace) || $0.count > 200 || $0.contains(where: \.isNewline)
         }) {
-            throw ValidationError("\(option): must be one line of 1 to 200 characters")
+            throw ValidationError("\(option) must be one line of 1 to 200 characters")
         }
     }
 }

@@ -9,9 +9,9 @@ struct PauseCommand: AsyncParsableCommand {
         commandName: "pause",
         abstract: "Safely pause the run on this host, like the first Ctrl-C.",
         discussion: """
-            Nodes in maintenance are completed, drained nodes are uncordoned, and nothing new starts. Continue later \
-            with `evenkeel resume`. Until then, `evenkeel maintain` and the agent start nothing, even if their run was \
-            waiting for its next window.
+            Nodes already in maintenance are allowed to finish, nodes that were only drained are uncordoned, and \
+            nothing new starts. Continue later with `evenkeel resume`. Until then, `evenkeel maintain` and `evenkeel \
+            agent` start no work, even if the run was only waiting for the next maintenance window.
 
               evenkeel pause
               evenkeel pause --wait
@@ -38,9 +38,11 @@ struct PauseCommand: AsyncParsableCommand {
                 return try await pauseWaitingRun(in: file, files)
             }
             try activeRun.requestStop(by: by ?? CurrentUser.name)
-            Console.printResult("process \(activeRun.process) is halting safely: follow it with `evenkeel status`")
+            Console.printResult(
+                "the run (process \(activeRun.process)) is pausing: follow its progress with `evenkeel status`"
+            )
             for line in activeRun.unfinishedSteps(SuggestedCommands(location: location, journal: file)) {
-                Console.printResult("it is \(line)")
+                Console.printResult("the run is \(line)")
             }
             if wait { try await activeRun.waitUntilStopped() }
         }
@@ -53,10 +55,15 @@ struct PauseCommand: AsyncParsableCommand {
         guard let last, last.stopCause != nil, try files.readRecord() != nil else {
             let hint =
                 files.lastCheck == nil
-                ? "" : "; to pause `evenkeel maintain`, set `paused: true` in the `maintenance` entry"
-            throw CommandError("no run is active on this host: see `evenkeel status`\(hint)")
+                ? ""
+                : """
+                . To pause scheduled maintenance, set `paused: true` on the `maintenance` entry in the config file
+                """
+            throw CommandError("no run is active on this host (see `evenkeel status`)\(hint)")
         }
         try files.requestPause(by: by ?? CurrentUser.name)
-        Console.printResult("\(last.id) is paused: nothing starts until `evenkeel resume` or `evenkeel abort`")
+        Console.printResult(
+            "\(last.id) is paused: no maintenance will start until you run `evenkeel resume` or `evenkeel abort`"
+        )
     }
 }

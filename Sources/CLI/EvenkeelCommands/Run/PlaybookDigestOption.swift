@@ -7,7 +7,7 @@ struct PlaybookDigestOption: ParsableArguments {
         help: ArgumentHelp(
             """
             With --from-cluster: continue only if the playbook has this digest, as printed by `evenkeel plan show \
-            --scripts`. Required without a terminal.
+            --scripts`. Required when there is no terminal.
             """,
             valueName: "sha256"
         )

@@ -17,11 +17,11 @@ enum PodCreationDryRunCheck {
 
     private static func text(_ trial: PodAdmission) -> String {
         if trial.rejectionReasons.isEmpty {
-            return "all \(trial.answeredCount.counted("workload")) can still create pods"
+            return "pod creation still works (\(trial.answeredCount.counted("workload")) checked)"
         }
         let lines = trial.rejectionReasons.sorted { $0.key < $1.key }.map { "  \($0.key): \($0.value)" }
         return
             "\(trial.rejectionReasons.count) of \(trial.answeredCount.counted("workload")) cannot create pods on this "
-            + "version. Fix them before you drain a node:\n" + lines.joined(separator: "\n")
+            + "Kubernetes version. Fix the following before you drain a node:\n" + lines.joined(separator: "\n")
     }
 }

@@ -23,7 +23,12 @@ struct ResumeCommand: StartResumeOrAbortCommand {
             """
     )
 
-    @Flag(help: "Take over a run whose host is gone, using the copy of the run in the cluster.")
+    @Flag(
+        help: """
+            Resume from the run state saved in the cluster. Use this if the machine that started the run is no longer \
+            available.
+            """
+    )
     var fromCluster = false
 
     @OptionGroup var digest: PlaybookDigestOption

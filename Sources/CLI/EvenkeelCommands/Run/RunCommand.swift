@@ -10,10 +10,10 @@ struct RunCommand: StartResumeOrAbortCommand {
         commandName: "run",
         abstract: "Run a plan wave by wave: cordon, drain, run the playbook over SSH, verify and uncordon.",
         discussion: """
-            Before each wave, the plan is checked against the live cluster. Ctrl-C stops the run safely: nodes in \
-            maintenance are completed, and the others are uncordoned. A second Ctrl-C stops each node after its \
-            current step. To continue a stopped run, use `evenkeel resume` or run the same plan again. Other plans are \
-            rejected until the run has ended.
+            Before each wave, the plan is checked against the live cluster. Ctrl-C stops the run safely: nodes already \
+            in maintenance are allowed to finish, and the others are uncordoned. A second Ctrl-C stops work on each \
+            node after the current step. To continue a stopped run, use `evenkeel resume` or run the same plan again. \
+            Other plans are rejected until the run has ended.
 
               evenkeel run plan.json --config evenkeel.yaml
               evenkeel run plan.json --input-file secrets.txt --output json > report.json
@@ -35,7 +35,7 @@ struct RunCommand: StartResumeOrAbortCommand {
     )
     var finishUpgrade = false
 
-    @Flag(help: "Roll back the control plane to its version from before the trial.")
+    @Flag(help: "Roll back the control plane to the version that it ran before the trial upgrade.")
     var rollback = false
 
     @OptionGroup(title: "Monitoring") var serving: RunMonitoringOptions
@@ -56,7 +56,7 @@ struct RunCommand: StartResumeOrAbortCommand {
 
     func validate() throws {
         guard [plan != nil, finishUpgrade, rollback].count(where: \.self) == 1 else {
-            throw ValidationError("specify a plan file, or --finish-upgrade or --rollback after a trial")
+            throw ValidationError("specify a plan file, or use --finish-upgrade or --rollback after a trial upgrade")
         }
     }
 
@@ -83,7 +83,7 @@ struct RunCommand: StartResumeOrAbortCommand {
         }
         let nodes = Set(empty.obstacles.compactMap(\.node)).count
         throw CommandError(
-            "\(plan): nothing could be planned, as obstacles block \(nodes.counted("node")): fix what `evenkeel plan` "
+            "\(plan) has no waves, because obstacles block \(nodes.counted("node")): fix what `evenkeel plan` "
                 + "reports, and plan again",
             code: .nothingPlanned
         )
@@ -94,8 +94,8 @@ struct RunCommand: StartResumeOrAbortCommand {
     private func requireWholeControlPlane(_ trial: Plan) throws {
         guard let missing = trial.missingControlPlaneNode else { return }
         throw CommandError(
-            "the plan skips \(missing), but a trial needs the whole control plane: fix the obstacles that `evenkeel "
-                + "plan` reports, and plan again",
+            "the plan skips \(missing), but a trial upgrade must include every control-plane node: fix the obstacles "
+                + "that `evenkeel plan` reports, and plan again",
             code: .nothingPlanned
         )
     }

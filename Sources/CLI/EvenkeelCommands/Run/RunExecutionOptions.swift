@@ -54,7 +54,7 @@ extension RunExecutionOptions {
         )
         var rules = RunExecutionSettings(policy, gates: settings.gates, windows: schedule)
         if let untilWave, untilWave < 1 {
-            throw CommandError("--until-wave \(untilWave): must be at least 1, the first wave", code: .usage)
+            throw CommandError("--until-wave must be at least 1 (got \(untilWave))", code: .usage)
         }
         rules.lastWave = untilWave
         rules.startSettings = RunStartSettings(
@@ -72,7 +72,10 @@ extension RunExecutionOptions {
         let policy = try flags.policy(over: settings)
         if policy.pace == .wave, let drainAhead = try flags.policy(over: PolicySettings()).drainAhead {
             throw CommandError(
-                "--drain-ahead \(drainAhead): requires --pace eager, but the pace is wave: change one of them",
+                """
+                --drain-ahead \(drainAhead) cannot be used when the pace is `wave`: use --pace eager, or remove \
+                --drain-ahead
+                """,
                 code: .usage
             )
         }

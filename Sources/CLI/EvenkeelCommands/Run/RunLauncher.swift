@@ -68,7 +68,7 @@ struct RunLauncher: Sendable {
         else { return }
         try await stopActiveRun(journal: file, before: "rolled back")
         let lock = try lock(file)
-        Console.printNote("evenkeel: the API server is unreachable, so rolling back \(rollback.node) over SSH first")
+        Console.printNote("evenkeel: API server unreachable; rolling back \(rollback.node) over SSH first")
         let progress = RunProgressDisplay.forTerminal(verbosity, of: history.plan, commands: commands)
         await progress.follow(history.plan, after: history.events)
         try await rollback.perform { update in
@@ -84,7 +84,7 @@ struct RunLauncher: Sendable {
         guard let activeRun = ActiveRunStopper(journal: journal) else { return }
         try activeRun.requestStop(by: CurrentUser.name)
         Console.printNote(
-            "evenkeel: the run is active (process \(activeRun.process)): it will stop safely, then be \(end)"
+            "evenkeel: the run is active (process \(activeRun.process)); it will be stopped safely, then \(end)"
         )
         for line in activeRun.unfinishedSteps(commands) { Console.printNote("evenkeel: \(line)") }
         try await activeRun.waitUntilStopped()
@@ -153,7 +153,11 @@ struct RunLauncher: Sendable {
         let checks = RunChecks(
             liveness: .on { try await backend.confirmLiveState() },
             gates: .on(gates),
-            quorum: .init(quorum, orOffBecause: "no step runs on a machine, or the backend checks its own datastore"),
+            quorum: .init(
+                quorum,
+                orOffBecause:
+                    "either the playbook runs no steps on the nodes, or the orchestrator checks its own datastore"
+            ),
             images: .init(images, orOffBecause: "the orchestrator cannot pre-pull images"),
             switchOver: .init(settings.switchOver?.switchOver, orOffBecause: "none is configured"),
             probePods: .init(backend.probePods, orOffBecause: "only supported on Kubernetes"),
@@ -263,7 +267,10 @@ struct RunLauncher: Sendable {
         guard BackgroundProcess.isChild else { return }
         let log = StateFolder.folder(of: journal) + "/run.log"
         Console.printNote(
-            "evenkeel: the run continues in the background: follow it with `evenkeel status`; its log is \(log)"
+            """
+            evenkeel: the run continues in the background and logs to \(log); follow its progress with `evenkeel \
+            status`
+            """
         )
         BackgroundProcess.detach(logTo: log)
     }
@@ -400,7 +407,7 @@ struct RunLauncher: Sendable {
             if left.isEmpty { throw error }
             if let holderName = await userWhoTookOver(in: run, at: context, after: error) {
                 let names = left.joined(separator: ", ")
-                throw CommandError("\(error); \(holderName) resumed the run and is now responsible for \(names)")
+                throw CommandError("\(error); \(holderName) took over the run and is now responsible for \(names)")
             }
             throw CommandError("\(error); \(nextStepsMessage(cordoned: left))")
         }
@@ -440,6 +447,6 @@ struct RunLauncher: Sendable {
 
     func cordonedMessage(_ cordoned: [String]) -> String {
         let names = cordoned.joined(separator: ", ")
-        return cordoned.isEmpty ? "this run leaves no nodes cordoned" : "still cordoned by this run: \(names)"
+        return cordoned.isEmpty ? "no nodes are left cordoned" : "still cordoned by this run: \(names)"
     }
 }

@@ -54,7 +54,7 @@ struct RunMonitoringServices {
     private static func board(_ run: String, _ journal: String, _ state: String?) async throws -> DashboardServer? {
         let earlier = DashboardLink.read(of: run, beside: journal)
         if let earlier, earlier.isServedInBackground(beside: journal) {
-            Console.printWrappedNote("evenkeel: see the run in a browser: \(earlier.url)")
+            Console.printWrappedNote("evenkeel: dashboard available at \(earlier.url)")
             return nil
         }
         let reader = try DashboardJournalReader(
@@ -66,7 +66,7 @@ struct RunMonitoringServices {
         let secret = earlier?.secret ?? DashboardServer.newSecret()
         let board = try await DashboardServer.open(reader, at: nil, secret: secret)
         DashboardLink(run: run, port: board.port, secret: secret).save(beside: journal)
-        Console.printWrappedNote("evenkeel: see the run in a browser: \(board.link)")
+        Console.printWrappedNote("evenkeel: dashboard available at \(board.link)")
         return board
     }
 
@@ -100,7 +100,7 @@ struct RunMonitoringServices {
                 )
             )
         }
-        if let board { services.append(("the web page", { try await board.run() })) }
+        if let board { services.append(("the dashboard", { try await board.run() })) }
         return services
     }
 }

@@ -44,7 +44,9 @@ struct RunResultPrinter {
             )
             warnOfNextWindow()
             for node in await run.recordedRun.nodesOwedAfterReturn {
-                Console.printNote("evenkeel: warning: afterReturn did not succeed for \(node): run it manually")
+                Console.printNote(
+                    "evenkeel: warning: the afterReturn command did not succeed for \(node); run the command manually"
+                )
             }
             return try result.show(as: launch.output)
         }
@@ -69,7 +71,7 @@ struct RunResultPrinter {
             for node in cordoned where await run.isSkipPermanent(node) {
                 let uncordon = launch.commands.uncordon(node, of: choice.record.id)
                 Console.printWrappedNote(
-                    "evenkeel: \(node) was skipped, and stays cordoned. When it is healthy: `\(uncordon)`"
+                    "evenkeel: \(node) was skipped and stays cordoned. Once it is healthy, run `\(uncordon)`"
                 )
             }
             if choice.plan.request.trialPhase?.kind == .back {
@@ -78,12 +80,17 @@ struct RunResultPrinter {
             let leftOut = timeline.undoneWork
             if leftOut.isEmpty { return }
             let missing = tasks.skippedEntries.isEmpty ? "nodes" : "work"
-            throw CommandError("finished, but skipped some \(missing); \(leftOut.summaryText ?? "")", code: .incomplete)
+            throw CommandError(
+                "the run finished with some \(missing) left out; \(leftOut.summaryText ?? "")",
+                code: .incomplete
+            )
         }
         keepPageOfHaltedRun()
         let (isPaused, reason) = (timeline.state == .paused, timeline.reason ?? haltReason)
         if isPaused, recorded.haltCode == .awaitsWindow {
-            return Console.printNote("evenkeel: \(reason); the service will resume the run when a window allows")
+            return Console.printNote(
+                "evenkeel: \(reason); the Evenkeel service will resume the run in the next maintenance window"
+            )
         }
         if isPaused, recorded.haltCode == .lastWave {
             return Console.printNote("evenkeel: \(reason); \(launch.nextStepsMessage(cordoned: []))")
@@ -94,7 +101,7 @@ struct RunResultPrinter {
         let isShownAbove = launch.output == .text && Console.screenHeight != nil
         let cause = isShownAbove ? reason.shortened(failures: await run.failures) : reason
         let skipHint = tasks.first { $0.state == .failed && $0.role == nil }.map {
-            "; to continue without the step, first run `\(launch.commands.skip($0.name))`"
+            ". To continue without the failed step, run `\(launch.commands.skip($0.name))` before resuming"
         }
         let outcome = isPaused ? "paused safely" : "halted safely: \(cause)"
         let message =
@@ -108,7 +115,7 @@ struct RunResultPrinter {
 
     /// The terminal rows that the message of a halt usually takes.
     private func haltMessageRows(with advice: HaltAdvice?) -> Int {
-        (launch.showsWebPage ? 5 : 3) + (advice?.lines(width: Console.resultWidth).count ?? 0)
+        (launch.showsWebPage ? 5 : 3) + (advice == nil ? 0 : 4)
     }
 
     private func keepPageOfHaltedRun() {
@@ -116,8 +123,12 @@ struct RunResultPrinter {
         guard launch.showsWebPage, let link = DashboardLink.read(of: choice.record.id, beside: journal) else { return }
         do {
             try link.keepServing(beside: journal)
-            Console.printWrappedNote("evenkeel: the page stays up until the run ends, for a day at most: \(link.url)")
-        } catch { Console.printNote("evenkeel: the page has stopped (\(error)): reopen it with `evenkeel board`") }
+            Console.printWrappedNote(
+                "evenkeel: the dashboard will stay available until the run ends (24 hours at most): \(link.url)"
+            )
+        } catch {
+            Console.printNote("evenkeel: the dashboard has stopped (\(error)): restart it with `evenkeel board`")
+        }
     }
 
     /// Warns that `evenkeel maintain` will use the aborted run's playbook again in the next window. The user might have
@@ -132,8 +143,8 @@ struct RunResultPrinter {
         for entry in launch.request.settings.maintenance
         where !entry.isPaused && name(entry.playbook) == playbook {
             Console.printNote(
-                "evenkeel: `maintain` will retry \(entry.name) in the next window, with the same playbook; to prevent "
-                    + "that, set `paused: true` in that `maintenance` entry"
+                "evenkeel: `evenkeel maintain` will retry \u{201C}\(entry.name)\u{201D} with the same playbook in the "
+                    + "next window; to prevent this, set `paused: true` on that `maintenance` entry in the config file"
             )
         }
     }
@@ -146,7 +157,7 @@ struct RunResultPrinter {
         var cordoned: [(node: String, reason: LocalizableMessage)] = []
         for (node, reason) in left {
             if let seen = await tryOrLog({ try await context.backend.readNode(node) }), !seen.unschedulable {
-                Console.printNote("evenkeel: \(node) is no longer cordoned, but check it: \(reason)")
+                Console.printNote("evenkeel: \(node) is no longer cordoned, but should be checked: \(reason)")
             } else {
                 cordoned.append((node, reason))
             }

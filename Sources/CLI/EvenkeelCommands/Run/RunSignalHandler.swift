@@ -61,7 +61,7 @@ enum RunSignalHandler {
         let signals = await UnixSignalsSequence(trapping: terminationSignals)
         let time = MonotonicWallClock()
         guard (try? await time.sleep(until: time.now + .seconds(2))) != nil else { return }
-        note("evenkeel: the run is over; waiting for \(what) (Ctrl-C to stop waiting)")
+        note("evenkeel: the run has ended; waiting for \(what) (Ctrl-C to stop waiting)")
         for await _ in signals { return }
     }
 
@@ -84,14 +84,19 @@ enum RunSignalHandler {
             }
             if stage == 0 {
                 let hint = signal == .sigint && who == nil ? "; press Ctrl-C again to stop sooner" : ""
-                note("evenkeel: pausing safely: nodes in maintenance will finish first\(hint)")
+                note("evenkeel: pausing; nodes in maintenance will finish first\(hint)")
                 executor.interrupt()
                 marking()
             } else if signal == .sigint, stage == 1 {
-                note("evenkeel: each node stops after its current step; `evenkeel resume` continues from there")
+                note(
+                    """
+                    evenkeel: work on each node will stop after the current step; continue later with `evenkeel \
+                    resume`
+                    """
+                )
                 executor.hurry()
             } else {
-                note("evenkeel: the run stops once the current steps finish")
+                note("evenkeel: the run will stop once the current steps finish")
             }
             let status = await executor.status()
             for line in UnfinishedStepsMessage.lines(status, commands, at: MonotonicWallClock().now) {

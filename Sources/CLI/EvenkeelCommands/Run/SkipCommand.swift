@@ -5,15 +5,14 @@ struct SkipCommand: AsyncParsableCommand {
         commandName: "skip",
         abstract: "Skip a node and let the run continue with the others.",
         discussion: """
-            Use this for a hung step, a failed node, or a node that must be left untouched. A running step is stopped, \
-            and its `undo` script is run. The node is uncordoned if no step has started, and otherwise stays cordoned. \
-            The run finishes without the node and reports it as skipped. This also works on a halted run, and \
-            `evenkeel resume` does not retry the node.
+            Use `skip` to finish a run, even a halted one, without a node that is hung, has failed or must be left \
+            untouched. Any running step is stopped and its `undo` script is run. The node is uncordoned only if no \
+            step has started on it. It is reported as skipped, and `evenkeel resume` does not retry it.
 
-            An upgrade cannot finish without its control plane. For the control plane, `skip` only stops the step, and \
-            `evenkeel resume` retries the node.
+            Exception: control-plane nodes cannot be left out of an upgrade, so on those nodes `skip` only stops the \
+            current step, and `evenkeel resume` retries the node.
 
-            You can also specify an external etcd or control-plane host, or a step that runs once.
+            You can also skip an external etcd or control-plane host, or a run-once playbook step.
 
               evenkeel skip worker-5
               evenkeel skip "upgrade the network plugin"
@@ -23,7 +22,7 @@ struct SkipCommand: AsyncParsableCommand {
             """
     )
 
-    @Argument(help: "A node, an external etcd or control-plane host, or a step that runs once.")
+    @Argument(help: "The name of a node, an external etcd or control-plane host, or a run-once playbook step.")
     var node: String
 
     @OptionGroup var records: JournalLocationOptions

@@ -32,7 +32,9 @@ struct SkipNodeRequestSender {
             throw CommandError("\(record.id) is \(history.state.rawValue): there is nothing to skip")
         }
         guard history.recorded.nodes[node] != nil else {
-            throw CommandError("\(node) is not in the plan of \(record.id): see `evenkeel status --verbose`")
+            throw CommandError(
+                "\(node) is not part of \(record.id): list the run's nodes with `evenkeel status --verbose`"
+            )
         }
         guard history.recorded.maySkip(node) else {
             throw CommandError("\(node) is already done or skipped: see `evenkeel status`")
@@ -46,9 +48,11 @@ struct SkipNodeRequestSender {
         let work = history.status?.nodes.first { $0.node == node }?.runningStep
         let ended = work.map { "\(node): stopping \u{201C}\($0.name)\u{201D}\n" } ?? ""
         if history.recorded.isRequired(node) {
-            return ended + "the run cannot finish without \(node): retry the node with `\(commands.resume)`"
+            return ended + """
+                \(node) cannot be left out, because the run cannot finish without it. Retry it with `\(commands.resume)`
+                """
         }
-        let next = history.state == .running ? "the run continues" : "`\(commands.resume)` continues the run"
+        let next = history.state == .running ? "the run continues" : "run `\(commands.resume)` to continue"
         let progress = history.recorded.nodes[node]
         let staysCordoned = progress?.isCordoned == true && (work != nil || progress?.needsUncordonBeforeSkip == false)
         return ended + "\(next) without \(node)" + (staysCordoned ? ", which stays cordoned" : "")
@@ -64,8 +68,8 @@ struct SkipNodeRequestSender {
         let commands = SuggestedCommands(location: location, journal: journal)
         if view.recorded.isRequired(node) {
             throw CommandError(
-                "cannot skip \(node), because the run requires this node: fix the node and run `\(commands.resume)`, "
-                    + "or end the run with `\(commands.abort)`"
+                "cannot skip \(node), because the upgrade requires it: fix the node and run `\(commands.resume)`, or "
+                    + "abort with `\(commands.abort)`"
             )
         }
         var events = [view.recorded.skipRequest(for: node, by: CurrentUser.name)]
@@ -99,7 +103,7 @@ struct SkipNodeRequestSender {
         }
         if task.upgradesAPIServer {
             throw CommandError(
-                "cannot skip \(name), because an upgrade must include every controller: fix the controller and resume, or abort the run"
+                "cannot skip \(name), because an upgrade must include every control-plane host: fix the host and resume, or abort the run"
             )
         }
         let hasStarted = history.recorded.progress(of: task).startedAt != nil
@@ -108,16 +112,20 @@ struct SkipNodeRequestSender {
             try await send(name, beside: journal)
             return "the run continues without \(task.title)\(warning)"
         }
-        if history.state == .aborted { throw CommandError("\(history.record.id) is aborted: there is nothing to skip") }
+        if history.state == .aborted {
+            throw CommandError("\(history.record.id) was aborted: there is nothing to skip")
+        }
         guard case .halted = history.recorded.conclusion else { throw noActiveRun(journal: journal) }
         try await record([.skipRequested(node: name, by: CurrentUser.name)], in: history, journal: journal)
         let resume = SuggestedCommands(location: location, journal: journal).resume
-        return "`\(resume)` continues the run without \(task.title)\(warning)"
+        return "run `\(resume)` to continue without \(task.title)\(warning)"
     }
 
     private func noActiveRun(journal: String) -> CommandError {
         let commands = SuggestedCommands(location: location, journal: journal)
-        return CommandError("no run is active: see `evenkeel status`, and continue with `\(commands.resume)`")
+        return CommandError(
+            "the run is not currently active: check `evenkeel status`, then resume the run with `\(commands.resume)`"
+        )
     }
 
     /// Writes the request, and waits until the run has read it.

@@ -7,9 +7,9 @@ struct UndoCommand: StartResumeOrAbortCommand {
         abstract: "Roll back a failed node in a halted run with its `undo` scripts, and return it to service.",
         discussion: """
             Every step that has started on the node must have an `undo` script. The scripts come from the plan's \
-            playbook and run in reverse order. The node is uncordoned only if it then passes the same checks as after \
-            maintenance. No other node is changed, and the run stays halted: either resume it, or abort it and plan \
-            again. To roll back a --trial upgrade, use `evenkeel run --rollback`.
+            playbook and run in reverse order. The node is then uncordoned only if it passes the usual \
+            post-maintenance checks. No other node is changed, and the run stays halted: either resume it, or abort it \
+            and plan again. To roll back a --trial upgrade, use `evenkeel run --rollback`.
 
               evenkeel undo worker-3
               evenkeel undo worker-3 --config evenkeel.yaml

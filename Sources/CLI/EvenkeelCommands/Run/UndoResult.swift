@@ -23,12 +23,12 @@ struct UndoResult: Encodable {
         if format == .json { Console.printResult(try PrintableJSON.text(of: self)) }
         if let reason {
             throw CommandError(
-                "\(node) is not back in service: \(reason); resolve that and rerun `\(commands.undo(node))`, or abort "
-                    + "the run with `\(commands.abort)`",
+                "\(node) is still out of service after the undo: \(reason). Resolve the cause and rerun `\(commands.undo(node))`, "
+                    + "or abort the run with `\(commands.abort)`",
                 code: .halted
             )
         }
-        if format == .text { Console.printResult("\(node) is back in service: its steps were undone") }
+        if format == .text { Console.printResult("\(node) was rolled back and is in service again") }
         let halted = "\(run) is still halted"
         Console.printWrappedNote(
             "evenkeel: \(suspects.map { HaltAdvice($0, commands).appended(to: halted) } ?? halted)"

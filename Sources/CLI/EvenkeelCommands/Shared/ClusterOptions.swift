@@ -58,10 +58,12 @@ struct ClusterOptions: ParsableArguments {
 
     mutating func validate() throws {
         if let port, !(1...65_535).contains(port) {
-            throw ValidationError("--port \(port) must be between 1 and 65535")
+            throw ValidationError("--port must be between 1 and 65535 (got \(port))")
         }
         if swarmVia != nil, kubeconfig != nil {
-            throw ValidationError("--swarm-via and --kubeconfig select different clusters: remove one of them")
+            throw ValidationError(
+                "--swarm-via and --kubeconfig cannot be used together, because they select different clusters"
+            )
         }
         if let clusterName, [config, kubeconfig, context, swarmVia].allSatisfy({ $0 == nil }) { select(clusterName) }
     }
@@ -114,7 +116,7 @@ struct ClusterOptions: ParsableArguments {
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
         let resolved = settings.resolvingPaths(folder: folder, home: home)
         if let authorities = resolved.caFile, !FileManager.default.isReadableFile(atPath: authorities) {
-            throw CommandError("\(path): cannot read the `ca` file \(authorities): check the path")
+            throw CommandError("\(path): cannot read the `ca` file \(authorities); check the path")
         }
         return resolved
     }

@@ -32,6 +32,6 @@ enum CommandErrorHandler {
         let isFromCoding = error is DecodingError || error is EncodingError
         if isFromSystem || !isFromCoding && type(of: error) is any CustomStringConvertible.Type { return "\(error)" }
         return
-            "unexpected error: \(error); this is a bug in Evenkeel, so rerun the command with --debug and report the bug with the log"
+            "unexpected error: \(error). This is a bug in Evenkeel; rerun the command with --debug, and include the log in a bug report"
     }
 }

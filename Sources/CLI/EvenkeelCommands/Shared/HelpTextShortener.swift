@@ -11,7 +11,7 @@ enum HelpTextShortener {
         else { return help }
         let end = help[start...].firstRange(of: "\n\n")?.lowerBound ?? help.endIndex
         let names = help[start..<end].matches(of: /\n  (--[a-z-]+)/).map { String($0.1) }
-        let text = "Also \(names.joined(separator: ", ")). See `\(reference) --help`."
+        let text = "Other options: \(names.joined(separator: ", ")). For details, see `\(reference) --help`."
         var lines = [""]
         for word in text.split(separator: " ") {
             if lines[lines.count - 1].count + word.count >= width { lines.append("") }

@@ -114,7 +114,10 @@ struct ReadOnlyHTTPServer: Sendable {
         guard case .head(let head) = part else { return .plain("400 Bad Request", "no request\n") }
         guard head.method == .GET else { return .plain("405 Method Not Allowed", "GET only\n") }
         guard head.headers["Host"].allSatisfy(listener.answers(to:)) else {
-            return .plain("403 Forbidden", "this server accepts only loopback addresses: use localhost or 127.0.0.1\n")
+            return .plain(
+                "403 Forbidden",
+                "this server only accepts requests addressed to localhost; use localhost or 127.0.0.1 in the URL\n"
+            )
         }
         return await answer(IncomingHTTPRequest(path: String(head.uri.prefix { $0 != "?" })))
     }

@@ -33,7 +33,7 @@ struct RunLookupOptions: ParsableArguments {
             let run = try await Self.ask(options) { try await RunInCluster.read(from: $0) }
             return run.flatMap { id ?? $0.id == $0.id && location.clusterName ?? $0.cluster == $0.cluster ? $0 : nil }
         } catch {
-            Console.printNote("evenkeel: cannot look for a run in the cluster: \(error)")
+            Console.printNote("evenkeel: could not check the cluster for a stored run: \(error)")
             return nil
         }
     }
@@ -50,7 +50,12 @@ struct RunLookupOptions: ParsableArguments {
         defer { _ = files.changeCurrentDirectoryPath(here) }
         do {
             if let origin, !files.changeCurrentDirectoryPath(origin.folder) {
-                throw UserError("the run was started in \(origin.folder), which no longer exists: pass --config")
+                throw UserError(
+                    """
+                    the run's config file cannot be located, because the directory \(origin.folder) no longer exists; \
+                    specify the file with --config
+                    """
+                )
             }
             let options = try ClusterOptions.parse(origin?.clusterOptionsForReading ?? given)
             let identity = journal.flatMap {
@@ -64,7 +69,11 @@ struct RunLookupOptions: ParsableArguments {
                 return open
             }
         } catch {
-            Console.printNote("evenkeel: cannot read the Nodes, so their cordons are shown as last recorded: \(error)")
+            Console.printNote(
+                """
+                evenkeel: could not read the Node objects, so the cordon state shown may be out of date: \(error)
+                """
+            )
             return []
         }
     }

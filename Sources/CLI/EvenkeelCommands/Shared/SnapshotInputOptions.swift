@@ -15,7 +15,10 @@ struct SnapshotInputOptions: ParsableArguments {
 
     @Option(
         help: ArgumentHelp(
-            "The API server version, if the snapshot does not include it, as with a managed control plane.",
+            """
+            The API server version. Use this if the snapshot does not include the version, for example with a managed \
+            control plane.
+            """,
             valueName: "version"
         )
     )
@@ -33,10 +36,10 @@ struct SnapshotInputOptions: ParsableArguments {
         }
         if cluster.isEmpty {
             throw refuse(
-                "not needed for a live cluster, which reports its own version: remove this option, or add --snapshot"
+                "this option requires --snapshot, because a live cluster reports its own version"
             )
         }
-        guard let version = Version(serverVersion) else { throw refuse("is not a version: write it as 1.31.3") }
+        guard let version = Version(serverVersion) else { throw refuse("invalid version (use the form 1.31.3)") }
         return version
     }
 }

@@ -16,7 +16,7 @@ struct SudoOptions: ParsableArguments {
     func validate() throws {
         if askSudoPassword, sudoPasswordFile != nil {
             throw ValidationError(
-                "--ask-sudo-password and --sudo-password-file cannot be used together: use one of them"
+                "--ask-sudo-password and --sudo-password-file cannot be used together"
             )
         }
     }
@@ -28,7 +28,7 @@ struct SudoOptions: ParsableArguments {
         if askSudoPassword {
             guard SecretPrompt.canAsk else {
                 throw CommandError(
-                    "--ask-sudo-password: no terminal to prompt on: use --sudo-password-file",
+                    "--ask-sudo-password requires a terminal: use --sudo-password-file",
                     code: .usage
                 )
             }
@@ -49,7 +49,7 @@ struct SudoOptions: ParsableArguments {
     /// settings only gets a warning.
     func optionalPassword(orFrom file: String?) throws -> String? {
         do { return try password(orFrom: file) } catch  where !askSudoPassword && sudoPasswordFile == nil {
-            Console.printNote("evenkeel: warning: trying sudo without a password: \(error)")
+            Console.printNote("evenkeel: warning: trying sudo without a password (\(error))")
             return nil
         }
     }

@@ -11,6 +11,6 @@ struct VerbosityOptions: ParsableArguments {
     var level: Verbosity { quiet ? .quiet : verbose ? .verbose : .normal }
 
     mutating func validate() throws {
-        if quiet, verbose { throw ValidationError("--quiet and --verbose cannot be used together: use one of them") }
+        if quiet, verbose { throw ValidationError("--quiet and --verbose cannot be used together") }
     }
 }

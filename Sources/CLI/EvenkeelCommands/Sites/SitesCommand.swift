@@ -18,11 +18,11 @@ struct SitesCommand: AsyncParsableCommand {
               evenkeel sites reports --output html > sites.html
               evenkeel sites reports --month 2026-11 --save november
 
-            A site needs attention if it has gone silent, an SLO is missed or has no data, its run needs manual \
-            intervention, its last window failed, or it rejected an order.
+            A site needs attention if it has stopped reporting, missed an SLO, has no data for an SLO, has a run that \
+            needs manual intervention, failed its last maintenance window, or rejected an order.
 
-            The desk pins the key of each site's first signed report, and trusts only that key from then on. If a site \
-            confirms that its key has changed:
+            This host (the desk) trusts only the first signing key that it sees for each site. If a site confirms that \
+            its key has changed, accept the new one:
 
               evenkeel sites reports --accept-key customer-a
 
@@ -41,7 +41,7 @@ struct SitesCommand: AsyncParsableCommand {
     var language: ReportLanguage = .en
 
     @Option(
-        help: "Accept only reports signed with the key that this file lists for their site.",
+        help: "A file that lists each site's signing key. Reports not signed with the listed key are rejected.",
         completion: .file()
     )
     var signers: String?
@@ -57,7 +57,8 @@ struct SitesCommand: AsyncParsableCommand {
 
     @Option(
         help: """
-            Instead, write each site's report and audit evidence for this month, for example 2026-11. Requires --save.
+            Instead of showing the status, write each site's SLA report and audit evidence for the given month, for \
+            example 2026-11. Requires --save.
             """
     )
     var month: String?
@@ -76,17 +77,19 @@ struct SitesCommand: AsyncParsableCommand {
 
     func validate() throws {
         if signers != nil, !acceptedSites.isEmpty {
-            throw ValidationError("--accept-key: has no effect with --signers: list the new key in that file")
+            throw ValidationError(
+                "--accept-key has no effect with --signers; add the new key to the signers file instead"
+            )
         }
         if (month == nil) != (save == nil) { throw ValidationError("--month and --save must be used together") }
         guard let month else { return }
         if output == .json {
             throw ValidationError(
-                "--output cannot be used with --month, which always writes pages and CSV: remove --output"
+                "--output cannot be used with --month, which always writes HTML and CSV files"
             )
         }
         if ReportPeriod(month: month, zone: .gmt) == nil {
-            throw ValidationError("--month \(month): is not a month: write it as 2026-11")
+            throw ValidationError("--month '\(month)' is not a valid month (use the form 2026-11)")
         }
     }
 
@@ -102,7 +105,10 @@ struct SitesCommand: AsyncParsableCommand {
             if found.reports.isEmpty {
                 try found.requireSignatures()
                 throw CommandError(
-                    "\(folder): has no reports: specify the directory that the sites' `orders.reports` writes to"
+                    """
+                    \(folder) contains no reports: specify the directory that the sites send their reports to \
+                    (`orders.reports`)
+                    """
                 )
             }
             let entries = found.statuses(now: now)
@@ -126,7 +132,7 @@ struct SitesCommand: AsyncParsableCommand {
                 "did you mean \($0)?"
             }
             throw CommandError(
-                "--accept-key: \(site) has no report in \(folder): \(fix ?? "fetch its reports")",
+                "--accept-key: site '\(site)' has no report in \(folder); \(fix ?? "fetch the site's reports first")",
                 code: .usage
             )
         }
@@ -134,7 +140,7 @@ struct SitesCommand: AsyncParsableCommand {
         for site in acceptedSites {
             let pinned =
                 keys.pinnedKey(of: site).map { "pinned the key \($0)" }
-                ?? "the site's last report is not signed, so no key is pinned"
+                ?? "no signing key was saved for verifying future reports, because the site's last report is unsigned"
             Console.printNote("evenkeel: \(site): \(pinned)")
         }
     }
@@ -156,7 +162,9 @@ struct SitesCommand: AsyncParsableCommand {
                 missing += 1
             }
         }
-        if missing > 0 { throw CommandError("\(missing) of \(sites.count) reports are missing or incomplete") }
+        if missing > 0 {
+            throw CommandError("the report is missing or incomplete for \(missing) of \(sites.count) sites")
+        }
     }
 
     private func writeReport(of site: String, month: String, to target: String, now: Instant) async throws {

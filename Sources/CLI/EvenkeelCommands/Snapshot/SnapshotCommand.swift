@@ -57,7 +57,7 @@ struct SnapshotCommand: AsyncParsableCommand {
             let key = names.map { SnapshotOutputFile(path: $0) }
             if let key, key.path == file.path || key.isStandardOutput {
                 throw CommandError(
-                    "--names \(key.path) must be a separate file from the snapshot, because the real names must stay at the site",
+                    "--names cannot write to \(key.path); choose a file separate from the snapshot, so that you can share the snapshot without revealing the real names",
                     code: .usage
                 )
             }
@@ -100,7 +100,7 @@ extension SnapshotInputOptions {
         return try await clusterOptions.withBackend(settings) { backend in
             guard let source = backend.snapshotSource else {
                 throw CommandError(
-                    "evenkeel snapshot supports only Kubernetes, and this is \(backend.orchestratorName): plan against the live cluster",
+                    "`evenkeel snapshot` supports only Kubernetes, not \(backend.orchestratorName): plan against the live cluster instead",
                     code: .usage
                 )
             }

@@ -10,9 +10,9 @@ struct StageCommand: AsyncParsableCommand {
         commandName: "stage",
         abstract: "Upload a plan's playbook files to the nodes ahead of maintenance.",
         discussion: """
-            Files are stored in .evenkeel in the login user's home directory and compared by SHA-256. Interrupted \
-            uploads are resumed. `evenkeel run` does the same when it starts; staging in advance saves that time in \
-            the maintenance window.
+            The files are stored in ~/.evenkeel on each node and compared by SHA-256. Interrupted uploads are resumed. \
+            `evenkeel run` also uploads any missing files when it starts, so staging them in advance saves time in the \
+            maintenance window.
 
               evenkeel stage plan.json --parallel 8 --rate 50M
               evenkeel stage plan.json --input-file secrets.txt --output json
@@ -48,12 +48,12 @@ struct StageCommand: AsyncParsableCommand {
     func run() async throws {
         try await CommandErrorHandler.reporting {
             guard (1...10_000).contains(parallel) else {
-                throw CommandError("--parallel \(parallel) must be between 1 and 10000", code: .usage)
+                throw CommandError("--parallel must be between 1 and 10000 (got \(parallel))", code: .usage)
             }
             let limit = try rate.map { text in
                 guard let bytes = ByteCount.parse(text), bytes > 0 else {
                     throw CommandError(
-                        "--rate \(text): is not a number of bytes: write it as 800k or 50M",
+                        "--rate '\(text)' is not a valid rate: use a value such as 800k or 50M",
                         code: .usage
                     )
                 }
@@ -94,7 +94,12 @@ struct StageCommand: AsyncParsableCommand {
         for line in lines { if let error = line.error { Console.printNote("\(line.node): \(error)") } }
         let failed = lines.filter { $0.error != nil }.count
         if failed > 0 {
-            throw CommandError("\(failed) of \(lines.count) nodes are missing a file: fix that, and stage again")
+            throw CommandError(
+                """
+                the upload failed on \(failed) of \(lines.count) nodes: fix the errors above, and run `evenkeel \
+                stage` again
+                """
+            )
         }
     }
 }

@@ -20,7 +20,7 @@ struct BetweenWavesTaskStatusRenderer {
         let first = max(0, min(current - 1, tasks.count - Self.maxRows))
         let shown = style.isVerbose ? tasks[...] : tasks.dropFirst(first).prefix(Self.maxRows)
         var table = TextTable([
-            .left("TASK", mayShrink: true), .left("STATE"), .right("TOOK"), .left("WHAT HAPPENS", mayShrink: true),
+            .left("TASK", mayShrink: true), .left("STATE"), .right("TOOK"), .left("DETAILS", mayShrink: true),
         ])
         for task in shown {
             let summary = task.summary

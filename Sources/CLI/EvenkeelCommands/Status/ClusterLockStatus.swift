@@ -25,8 +25,9 @@ struct ClusterLockStatus: Encodable {
         if isExpired == true {
             let end = expires ?? "an unknown time"
             return
-                "\(holder) held the cluster lock\(since), but the lock expired at \(end), so the next run will acquire it"
+                "the cluster lock, held by \(holder)\(since), expired at \(end); the next run can acquire it"
         }
-        return "\(holder) holds the cluster lock\(since)\(expires.map { ", until \($0) unless renewed" } ?? "")"
+        return
+            "\(holder) \(since.isEmpty ? "holds" : "has held") the cluster lock\(since)\(expires.map { "; the lock expires at \($0) unless renewed" } ?? "")"
     }
 }

@@ -20,7 +20,7 @@ struct NodeActionItems {
             return .note(text + (uncordoned.contains(entry.node) ? "; it is no longer cordoned" : ""))
         }
         let leftCordoned = report.nodes.compactMap { node in
-            node.leftCordoned.map { UserActionItem.note("\(node.node) is done, and was left cordoned: \($0)") }
+            node.leftCordoned.map { UserActionItem.note("\(node.node) is done, but was left cordoned: \($0)") }
         }
         return report.nodes.compactMap(hangingItem) + report.nodes.compactMap(failureItem) + skipped + leftCordoned
             + report.uncordonedByHand.map { .note("\($0) is no longer cordoned, but its maintenance is not done") }
@@ -39,7 +39,9 @@ struct NodeActionItems {
                 maySkip: !node.isRequired && node.runningStep?.isSilent != false
             )
         )
-        if !node.mayHang { item.summary = "\(node.node) is still running" }
+        if !node.mayHang {
+            (item.summary, item.text) = ("\(node.node) is still in maintenance", "\(node.node): \(node.explanation)")
+        }
         if node.runningStep?.isMachineAway == true {
             (item.summary, item.text) = ("\(node.node) is down", "\(node.node) is down: \(node.explanation)")
         }
@@ -48,10 +50,13 @@ struct NodeActionItems {
 
     private func failureItem(_ node: RunStatusReport.NodeEntry) -> UserActionItem? {
         guard let failure = node.failure?.description, report.state != .finished else { return nil }
+        if report.state == .aborted, node.isRolledBack { return .note("\(node.node) \(node.explanation)") }
         let output = node.output ?? []
         var offers = [UserActionItem.Command(purpose: "details", text: node.next ?? commands.history(of: node.node))]
         if !node.isRequired, report.executedBy == nil, [.running, .stopping, .paused, .halted].contains(report.state) {
-            offers.append(UserActionItem.Command(purpose: "or continue without it", text: commands.skip(node.node)))
+            offers.append(
+                UserActionItem.Command(purpose: "or continue without this node", text: commands.skip(node.node))
+            )
         }
         return UserActionItem(
             summary: "\(node.node) failed",
@@ -65,7 +70,7 @@ struct NodeActionItems {
 
     private func cordonedItem(_ node: String, text: String) -> UserActionItem {
         // `evenkeel uncordon` needs the Lease, which an active run holds.
-        let purpose = !report.state.isActive ? "when it is healthy" : "after the run"
+        let purpose = !report.state.isActive ? "once it is healthy" : "after the run"
         return UserActionItem(
             summary: "\(node) stays cordoned",
             cause: "it was skipped",
@@ -79,8 +84,8 @@ struct NodeActionItems {
         return UserActionItem(
             summary: "\(drained.node) stays cordoned",
             cause: "it \(cause)",
-            text: "\(drained.node) \(cause), and has not been uncordoned with Evenkeel since",
-            commands: [UserActionItem.Command(purpose: "when it is healthy", text: commands.uncordon(drained.node))]
+            text: "\(drained.node) \(cause), and Evenkeel has no record of the node being uncordoned",
+            commands: [UserActionItem.Command(purpose: "once it is healthy", text: commands.uncordon(drained.node))]
         )
     }
 }

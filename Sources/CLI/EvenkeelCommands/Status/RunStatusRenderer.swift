@@ -99,11 +99,12 @@ struct RunStatusRenderer {
         var text = "\(report.run) on \(report.cluster), started \(begun) (\(style.clock.name)) by \(report.startedBy)"
         if let last = report.sessions.last, report.sessions.count > 1 {
             let at = Instant(text: last.at).map { style.clock.shortTime($0, now: now) } ?? last.at
-            let action = report.nodeOfLastUndo.map { "undo of \($0)" } ?? (report.isAborting ? "aborted" : "resumed")
+            let action =
+                report.nodeOfLastUndo.map { "undo of \($0) started" } ?? (report.isAborting ? "aborted" : "resumed")
             text += ", \(action) \(at) by \(last.who)"
         }
         if let process = report.process { text += ", process \(process)" }
-        if report.executedBy != nil { text += ", as stored in the cluster" }
+        if report.executedBy != nil { text += ", read from the copy stored in the cluster" }
         let waivers = report.waivers.flatMap {
             TextWrapper.lines("accepted: \($0)", width: style.textWidth, first: indent, rest: indent + "  ")
         }
@@ -116,7 +117,7 @@ struct RunStatusRenderer {
     /// still waiting for their turn.
     private func table(rows maxRows: Int) -> [String] {
         var table = TextTable([
-            .left("NODE"), .right("WAVE"), .left("STATE"), .right("FOR"), .left("WHAT HAPPENS", mayShrink: true),
+            .left("NODE"), .right("WAVE"), .left("STATE"), .right("AGE"), .left("DETAILS", mayShrink: true),
         ])
         let isFolded = !style.isVerbose && report.nodes.count > maxRows
         let shown = isFolded ? Array(report.nodes.filter(\.needsAttention).prefix(maxRows)) : report.nodes
@@ -140,34 +141,35 @@ struct RunStatusRenderer {
         let parts = NodePhaseCategory.allCases.compactMap { group in
             others[group].map { ($0.count, group.rawValue) }
         }
-        return "and \(parts.map { "\($0.0) \($0.1)" }.joined(separator: ", ")) (--verbose lists them)"
+        return "not shown: \(parts.map { "\($0.0) \($0.1)" }.joined(separator: ", ")) (--verbose lists them)"
     }
 
     // MARK: Actions for the user
 
     private func nextCommands(needsUser: Bool) -> [String] {
         if let user = report.executedBy, report.state.isActive {
-            return ["The run is being executed by \(user), and can be paused only from that host."]
+            return ["The run is being executed by \(user), and can be paused only on that host."]
         }
         if let suspects = report.suspectSteps { return HaltAdvice(suspects, commands).lines(width: style.textWidth) }
         if let node = report.nodeOfLastUndo, report.process != nil {
-            return ["Undoing the steps on \(node). The run will then halt again."]
+            return ["Rolling back \(node). The run stays halted afterward."]
         }
         return switch report.state {
-        case .running where needsUser || report.isWithoutAPI: ["To stop the run safely:  \(commands.pause)"]
-        case .running: ["Nothing to do. To stop it safely:  \(commands.pause)"]
+        case .running where needsUser || report.isWithoutAPI: ["To pause the run:  \(commands.pause)"]
+        case .running: ["No action needed. To pause:  \(commands.pause)"]
         case .stopping where tasks.contains(where: { $0.state == .running }):
-            ["The run stops once the current task finishes."]
-        case .stopping, .aborting: ["The run stops once the nodes in maintenance are done."]
+            ["The run will stop once the current task finishes."]
+        case .stopping, .aborting: ["The run will stop once the nodes in maintenance are done."]
         case .crashed where report.next == commands.abort:
             ["Finish the abort:   \(commands.abort)", "Or resume the run:  \(commands.resume)"]
         case .paused, .halted, .crashed: ["Resume it:  \(commands.resume)", "Or abort:   \(commands.abort)"]
-        case .finished: hintsAfterTrial + ["See the downtime:  \(commands.report)"]
+        case .finished: hintsAfterTrial + ["Downtime report:  \(commands.report)"]
         case .aborted where tasks.contains(where: { $0.needsAttention && $0.startedAt != nil }):
-            ["An abort does not undo a task, so check what the task changed."] + cordonedNodeLines
+            ["An abort does not roll back run-once steps or work on external hosts, so check what was changed."]
+                + cordonedNodeLines
                 + hintsAfterAbortedFinish
         case .aborted:
-            (cordonedNodeLines.isEmpty ? ["Nothing to do: the run left no nodes cordoned."] : cordonedNodeLines)
+            (cordonedNodeLines.isEmpty ? ["No action needed: the run left no nodes cordoned."] : cordonedNodeLines)
                 + hintsAfterAbortedFinish
         }
     }
@@ -178,7 +180,7 @@ struct RunStatusRenderer {
         switch step.kind {
         case .trial:
             let text =
-                "The control plane runs \(step.to) and emulates v\(step.from.major).\(step.from.minor). Observe it for as long as you like."
+                "The control plane runs \(step.to) and emulates v\(step.from.major).\(step.from.minor). It can stay in this state for as long as you need."
             return TextWrapper.lines(text, width: style.textWidth) + [
                 "Upgrade everything:  \(commands.endTrialUpgrade("--finish-upgrade"))   (no rollback after that)",
                 "Or roll back:        \(commands.endTrialUpgrade("--rollback"))",
@@ -200,7 +202,7 @@ struct RunStatusRenderer {
     /// One line for each node that an aborted run has left cordoned, with the command that uncordons the node.
     private var cordonedNodeLines: [String] {
         report.nodes.filter(\.cordoned).map {
-            "\($0.node) was left cordoned. When it is healthy:  \(commands.uncordon($0.node, of: report.run))"
+            "\($0.node) was left cordoned. Once it is healthy:  \(commands.uncordon($0.node, of: report.run))"
         }
     }
 }

@@ -11,7 +11,8 @@ struct StatusCommand: AsyncParsableCommand {
         commandName: "status",
         abstract: "Show a run's progress and any action required, from any terminal.",
         discussion: """
-            Reads the state directory on this host. If it contains no run, shows the run stored in the cluster.
+            Reads the state directory on this host. If no run is recorded there, the run stored in the cluster is \
+            shown instead.
 
               evenkeel status
               evenkeel status --watch            until the run ends or stops
@@ -44,7 +45,7 @@ struct StatusCommand: AsyncParsableCommand {
 
     func validate() throws {
         if watch, output == .json {
-            throw ValidationError("--watch is for terminals: use --wait with --output json")
+            throw ValidationError("--watch cannot be used with --output json; use --wait instead")
         }
     }
 

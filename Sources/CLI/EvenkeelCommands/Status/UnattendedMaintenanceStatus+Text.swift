@@ -11,15 +11,19 @@ extension UnattendedMaintenanceStatus {
         var texts = entries.map {
             "\($0.name): last window \($0.outcome.text) (\(moment($0.at))): \($0.text). Last success: \(moment($0.lastSuccess))"
         }
-        texts += problems.sorted { $0.key < $1.key }.map { "\($0.key): its window is open, but \($0.value)" }
+        texts += problems.sorted { $0.key < $1.key }.map { "\($0.key): scheduled maintenance is blocked: \($0.value)" }
         if let pausedBy {
-            texts.append("paused by \(pausedBy): nothing starts until `evenkeel resume` or `evenkeel abort`")
+            texts.append(
+                "paused by \(pausedBy): no maintenance will start until you run `evenkeel resume` or `evenkeel abort`"
+            )
         }
         if undeliveredNotices > 0 {
-            texts.append("\(undeliveredNotices.counted("notice")) could not be delivered to a hook yet")
+            texts.append("hook delivery is still pending for \(undeliveredNotices.counted("notice"))")
         }
         let lastCheckText =
-            lastCheck == nil ? "" : ", last check \(moment(lastCheck))\(isStale ? ": is the service running?" : "")"
+            lastCheck == nil
+            ? ""
+            : ", last active \(moment(lastCheck))\(isStale ? ", which is longer ago than expected; check that `evenkeel maintain` or `evenkeel agent` is still running" : "")"
         return ["Unattended maintenance\(lastCheckText)"]
             + texts.flatMap { TextWrapper.lines($0, width: style.textWidth, first: "    ", rest: "        ") }
     }

@@ -52,9 +52,9 @@ extension UserActionItem {
     /// - Parameter output: the last lines of its step. `activity` usually ends with the very last one.
     static func hanging(_ name: String, activity: String, output: [String], command: Command) -> UserActionItem {
         UserActionItem(
-            summary: "\(name) may hang",
+            summary: "\(name) may be stuck",
             cause: activity,
-            text: "\(name) is still running: \(activity)",
+            text: "\(name) may be stuck: \(activity)",
             output: output.last.map(activity.hasSuffix) == true ? output.dropLast() : output,
             commands: [command]
         )
@@ -102,7 +102,7 @@ extension [UserActionItem] {
             // The last note may use the row that was kept for the number of omitted notes.
             guard full.count <= free + (index == notes.count - 1 ? 1 : 0) else {
                 noteLines.append(
-                    "and \(notes.count - index) more about skipped or cordoned nodes (--verbose lists them)"
+                    "notes on skipped or cordoned nodes: \(notes.count - index) not shown (--verbose lists them)"
                 )
                 break
             }

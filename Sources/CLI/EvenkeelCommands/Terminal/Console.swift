@@ -26,7 +26,7 @@ enum Console {
     /// Writes to standard output without adding a newline. Exits the program if the write fails.
     static func writeOutput(_ text: String) {
         do { _ = try FileDescriptor.standardOutput.writeAll(text.utf8) } catch {
-            printNote("evenkeel: cannot write the result: \(error): free up space, or write it elsewhere")
+            printNote("evenkeel: cannot write the output (\(error)); free up space, or redirect the output elsewhere")
             exit(ExitStatus.failed.rawValue)
         }
     }

@@ -31,12 +31,16 @@ enum SecretPrompt {
     private static func withEchoDisabled<Value>(_ body: () throws -> Value) throws -> Value {
         var before = termios()
         guard tcgetattr(0, &before) == 0 else {
-            throw CommandError("cannot configure the terminal: use --input-file or --sudo-password-file")
+            throw CommandError(
+                "cannot turn off terminal echo to prompt for a secret: use --input-file or --sudo-password-file"
+            )
         }
         var silent = before
         silent.c_lflag &= ~tcflag_t(ECHO | ICANON | ISIG)
         guard tcsetattr(0, TCSAFLUSH, &silent) == 0 else {
-            throw CommandError("cannot configure the terminal: use --input-file or --sudo-password-file")
+            throw CommandError(
+                "cannot turn off terminal echo to prompt for a secret: use --input-file or --sudo-password-file"
+            )
         }
         defer { _ = tcsetattr(0, TCSAFLUSH, &before) }
         return try body()

@@ -14,7 +14,7 @@ enum SettingsFile {
         var status = stat()
         if stat(path, &status) == 0, let problem = permissionProblem(of: status) {
             throw UserError(
-                "\(path) \(problem), which is unsafe because this file can run commands on this host: \(fix(status, path))"
+                "\(path) \(problem), which is unsafe because a config file can run commands on this host: \(fix(status, path))"
             )
         }
         return try TextFileDecoder.decode(data, of: path)
@@ -32,7 +32,7 @@ enum SettingsFile {
 
     private static func fix(_ status: stat, _ path: String) -> String {
         trustedOwners.contains(status.st_uid)
-            ? "run chmod go-w \(ShellCommandFormatter.quoted(path))" : "review it, then use your own copy"
+            ? "run `chmod go-w \(ShellCommandFormatter.quoted(path))`" : "review the file, then use a copy that you own"
     }
 
     /// The users who may own a settings file: root, the current user and, under sudo, the user who ran sudo.

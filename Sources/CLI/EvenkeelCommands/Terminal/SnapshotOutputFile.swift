@@ -16,15 +16,21 @@ struct SnapshotOutputFile: Sendable {
     func checkWritable() throws {
         if isStandardOutput {
             guard isatty(1) == 1 else { return }
-            throw CommandError("--file -: cannot write compressed data to a terminal: specify a file", code: .usage)
+            throw CommandError(
+                "cannot write compressed data to a terminal: redirect the output, or pass a file name to --file",
+                code: .usage
+            )
         }
         var isFolder: ObjCBool = false
         if FileManager.default.fileExists(atPath: path, isDirectory: &isFolder), isFolder.boolValue {
-            throw CommandError("\(path): is a directory: specify a file in it", code: .usage)
+            throw CommandError("\(path) is a directory: specify a file", code: .usage)
         }
         let folder = URL(fileURLWithPath: path).deletingLastPathComponent().path
         guard FileManager.default.isWritableFile(atPath: folder) else {
-            throw CommandError("\(path): \(folder) is not writable: use another directory", code: .usage)
+            throw CommandError(
+                "cannot write \(path), because \(folder) is not writable: use another directory",
+                code: .usage
+            )
         }
     }
 

@@ -35,14 +35,14 @@ struct CommandLineHabit: Sendable {
     static func argument(_ position: Int) -> String { "<\(position)>" }
 
     private static let arguments: [Self] = [
-        Self(argument(1), in: "plan upgrade", .advice("pass a version with --to, and a node with --node")),
+        Self(argument(1), in: "plan upgrade", .advice("did you mean `--to VERSION` or `--node NODE`?")),
         Self(
             argument(1),
             in: "plan maintenance",
-            .advice("pass a node with --node, and a playbook with --playbook")
+            .advice("use --node for a node, or --playbook for a playbook")
         ),
         Self(argument(1), in: "facts", .option(["--node"])),
-        Self(argument(1), in: "report", .advice("pass a run with --run, and a month with --month")),
+        Self(argument(1), in: "report", .advice("did you mean `--month MONTH` or `--run RUN`?")),
         Self(argument(2), in: "drain", .command("plan maintenance --node NODE,NODE")),
     ]
 
@@ -52,13 +52,25 @@ struct CommandLineHabit: Sendable {
         Self(
             "--force",
             in: "drain",
-            .advice("--dry-run lists the obstacles, and --waive accepts one by name")
+            .advice("did you mean --waive, which accepts one of the obstacles that --dry-run lists?")
         ),
-        Self("--grace-period", in: "drain", .advice("each pod gets its own grace period; --timeout limits the drain")),
-        Self("--disable-eviction", in: "drain", .advice("pods are always evicted, so every PDB is respected")),
-        Self("--pod-selector", in: "drain", .advice("a drain moves all pods on the node")),
+        Self(
+            "--grace-period",
+            in: "drain",
+            .advice("use --timeout to limit the drain time, because Evenkeel always uses each pod's own grace period")
+        ),
+        Self(
+            "--disable-eviction",
+            in: "drain",
+            .advice("remove the option, because Evenkeel always uses the Eviction API, which respects PDBs")
+        ),
+        Self(
+            "--pod-selector",
+            in: "drain",
+            .advice("remove the option, because a drain always moves all pods on the node")
+        ),
         Self("--skip-wait-for-delete-timeout", in: "drain", .option(["--timeout"])),
-        Self("--chunk-size", in: "drain", .advice("remove it: Evenkeel chooses its own chunk size")),
+        Self("--chunk-size", in: "drain", .advice("remove the option, because Evenkeel chooses the chunk size itself")),
         Self("-l --selector", in: "drain", .command("plan maintenance --selector LABELS")),
     ]
 
@@ -67,17 +79,24 @@ struct CommandLineHabit: Sendable {
         Self("-l", .alias("--selector")),
         Self("-q", .alias("--quiet")),
         Self("-w", .alias("--watch")),
-        Self("-f --filename --plan", in: "run", .advice("pass the plan as an argument: `evenkeel run plan.json`")),
+        Self(
+            "-f --filename --plan",
+            in: "run",
+            .advice("did you mean to pass the plan as an argument, as in `evenkeel run plan.json`?")
+        ),
         Self("--playbook", in: "run", .command("plan maintenance --playbook NAME --save plan.json")),
-        Self("--require-all", .notNeeded("the exit code is 6 whenever a node was skipped")),
+        Self("--require-all", .notNeeded("Evenkeel always exits with code 6 if any node is skipped")),
         Self("--dry-run", in: "run", .command("verify PLAN")),
-        Self("--dry-run", in: "plan", .notNeeded("a plan changes nothing")),
+        Self("--dry-run", in: "plan", .notNeeded("planning makes no changes")),
         Self("--version", in: "plan upgrade", .alias("--to")),
         Self("--target --to-version --kubernetes-version", in: "plan", .option(["--to"])),
         Self("-n --namespace", in: "report", .option(["--workload"])),
-        Self("-n --namespace", .advice("remove it: nodes are not namespaced, and all namespaces are included")),
+        Self("-n --namespace", .advice("remove the option, because all namespaces are always included")),
         Self("-A --all-namespaces", .notNeeded("all namespaces are always included")),
-        Self("-y --yes --assume-yes", .advice("remove it: without a terminal, Evenkeel never prompts")),
+        Self(
+            "-y --yes --assume-yes",
+            .advice("remove the option; scripts do not need it, because Evenkeel prompts only on a terminal")
+        ),
         Self("--out --output-file --outfile --write --save --file", .option(["--save", "--file", "--output"])),
         Self("--format --json --yaml", .option(["--output"])),
         Self("-f --filename", .option(["--snapshot", "--file", "--watch"])),
@@ -101,9 +120,9 @@ struct CommandLineHabit: Sendable {
 
     /// Values of `--output`.
     private static let outputFormats: [Self] = [
-        Self("yaml yml", .advice("use json, which YAML tools read too")),
+        Self("yaml yml", .advice("use json, which YAML parsers can read too")),
         Self("wide", .option(["--verbose"])),
-        Self("name jsonpath go-template custom-columns", .advice("use json, and filter it with `jq`")),
+        Self("name jsonpath go-template custom-columns", .advice("to extract fields, pipe the json output to `jq`")),
     ]
 
     private static let commands: [Self] = [
@@ -114,18 +133,28 @@ struct CommandLineHabit: Sendable {
         Self("rollback", .command("run --rollback")),
         Self(
             "get top",
-            .advice("`evenkeel status` shows the run, `evenkeel doctor` the cluster, and `evenkeel facts` the machines")
+            .advice(
+                """
+                use `evenkeel status` for the run, `evenkeel doctor` for the cluster, or `evenkeel facts` for the \
+                machines
+                """
+            )
         ),
         Self("describe events", .command("history show NODE")),
         Self("show", .command("plan show PLAN")),
-        Self("explain", .advice("`evenkeel help CODE` explains a finding, and `evenkeel plan show PLAN` a plan")),
+        Self(
+            "explain",
+            .advice(
+                "did you mean `evenkeel help CODE` to explain a finding, or `evenkeel plan show PLAN` to view a plan?"
+            )
+        ),
         Self("diff validate", .command("verify PLAN")),
         Self("check preflight cluster-info", .command("doctor")),
         Self("lint", .command("playbook check FILE")),
         Self("list ls runs", .command("history list")),
         Self(
             "stop cancel",
-            .advice("`evenkeel pause` stops a run so that it can be resumed, and `evenkeel abort` ends it")
+            .advice("use `evenkeel pause` to stop a run temporarily, or `evenkeel abort` to end it")
         ),
         Self("continue retry", .command("resume")),
         Self("wait", .command("status --wait")),

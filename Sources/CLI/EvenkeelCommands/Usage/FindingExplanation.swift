@@ -21,7 +21,12 @@ struct FindingExplanation: Decodable {
             let data = Data(String(cString: embedded_codes_json).utf8)
             return try JSONDecoder().decode([Section].self, from: data).flatMap(\.findings)
         } catch {
-            fatalError("the embedded codes cannot be read: \(error)")
+            fatalError(
+                """
+                this build of Evenkeel is broken, because its built-in list of finding codes cannot be parsed (\(error)); \
+                reinstall Evenkeel
+                """
+            )
         }
     }()
 

@@ -38,8 +38,8 @@ struct FindingHelp {
             let nearest =
                 keys.first { $0.hasSuffix(".\(code)") } ?? SpellingSuggestion.nearest(to: code, in: known + keys)
             let advice = nearest.map { "did you mean `evenkeel help \($0)`?" }
-            return "'\(code)' is not a command, a code or a config key: "
-                + (advice ?? "if a check in your own playbook printed this code, see that playbook")
+            return "'\(code)' is not a command, a config key or the code of a built-in finding; "
+                + (advice ?? "checks in your own playbooks have no built-in help")
         }
     }
 }

@@ -1,4 +1,4 @@
-/// A command line in which the habits of kubectl users and the old names are replaced with what the commands declare.
+/// A command line in which the habits of kubectl users are replaced with what the commands declare.
 struct NormalizedArguments {
     private(set) var arguments: [String] = []
     /// A note for each option that was dropped.

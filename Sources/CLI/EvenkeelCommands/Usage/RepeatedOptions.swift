@@ -19,7 +19,7 @@ enum RepeatedOptions {
         // The values are not shown, because they can contain secrets.
         for (option, given) in repeated {
             if singleOptions.contains(option) {
-                conflicts.append("\(option) is given \(given.count) times: use it once")
+                conflicts.append("\(option) was specified \(given.count) times: specify it only once")
             } else if optionsWithNames.contains(option) {
                 let byName = Dictionary(grouping: Set(given)) { $0.prefix { $0 != "=" } }
                 conflicts += byName.filter { $0.value.count > 1 }.keys.sorted().map {

@@ -34,12 +34,13 @@ struct UsageErrorExplainer {
         guard !command.subcommands.isEmpty, let word = words.first else { return nil }
         let choices = command.path.isEmpty ? nil : "available commands: \(command.subcommands.joined(separator: ", "))"
         if word.hasPrefix("-") {
-            return command.needsSubcommand ? ["`\(name)` needs a command before \(word)", choices] : nil
+            return command.needsSubcommand ? ["`\(name)` requires a subcommand before \(word)", choices] : nil
         }
         let habit = command.path.isEmpty || command.path == ["plan"] ? hint(for: word, options: []) : nil
         let similar = SpellingSuggestion.nearest(to: word, in: command.subcommands)
         return [
-            "`\(name)` has no command '\(word)'", habit ?? similar.map { "did you mean `\(name) \($0)`?" } ?? choices,
+            "the `\(name)` command has no subcommand '\(word)'",
+            habit ?? similar.map { "did you mean `\(name) \($0)`?" } ?? choices,
         ]
     }
 

@@ -35,7 +35,7 @@ struct VerifyCommand: AsyncParsableCommand {
 
     @Option(
         help: ArgumentHelp(
-            "Restore the real names from this file, written by `evenkeel snapshot --names`.",
+            "Restore the real names using this mapping file, written by `evenkeel snapshot --names`.",
             valueName: "file"
         )
     )
@@ -50,7 +50,12 @@ struct VerifyCommand: AsyncParsableCommand {
 
     func validate() throws {
         if save != nil, names == nil {
-            throw ValidationError("--save requires --names, because the plan is unchanged otherwise")
+            throw ValidationError(
+                """
+                --save requires --names, because it writes a copy of the plan with the real names restored from that \
+                file
+                """
+            )
         }
     }
 

@@ -50,7 +50,7 @@ struct HealthRecording {
             if !isQuiet { Console.printNote("evenkeel: \(WatchCommand.logLine(update, path))") }
         }
         if !isQuiet, probes.count > 0 {
-            Console.printNote("evenkeel: \(probes.count.counted("probe")) running, recorded in \(path)")
+            Console.printNote("evenkeel: \(probes.count.counted("probe")) running, recording to \(path)")
         }
         try await causes.during {
             let runs: Work = { [journal] in

@@ -30,11 +30,15 @@ struct LiveMetrics: Sendable {
         text.gauge(
             "evenkeel_workloads_down",
             unit: nil,
-            "Workloads that currently have no healthy pod or are failing a probe."
+            "Number of workloads that currently have no healthy pod or are failing a probe."
         ) {
             watch.downCount.map { [([("cluster", cluster)], Double($0))] } ?? []
         }
-        text.gauge("evenkeel_node_cordoned_timestamp_seconds", unit: "seconds", "When Evenkeel cordoned this node.") {
+        text.gauge(
+            "evenkeel_node_cordoned_timestamp_seconds",
+            unit: "seconds",
+            "Unix time at which Evenkeel cordoned this node."
+        ) {
             Self.timestamps(watch.cordonedByEvenkeelSince, cluster: cluster)
         }
         return text.families + run
@@ -49,7 +53,11 @@ struct LiveMetrics: Sendable {
     }
 
     private func heartbeat(of command: String, at instant: Instant?, _ text: inout OpenMetricsWriter) {
-        text.gauge("evenkeel_heartbeat_timestamp_seconds", unit: "seconds", "When the command was last active.") {
+        text.gauge(
+            "evenkeel_heartbeat_timestamp_seconds",
+            unit: "seconds",
+            "Unix time of the last activity of this Evenkeel process."
+        ) {
             instant.map { [([("cluster", cluster), ("command", command)], Self.seconds($0))] } ?? []
         }
     }
@@ -58,13 +66,13 @@ struct LiveMetrics: Sendable {
         let run = UnattendedRunSummary(timeline)
         var text = OpenMetricsWriter()
         let labels = [("cluster", cluster), ("run", run.id)]
-        text.gauge("evenkeel_last_run_active", unit: nil, "1 while a process is executing the last run.") {
+        text.gauge("evenkeel_last_run_active", unit: nil, "1 while the latest run is being executed, otherwise 0.") {
             [(labels, run.state.isActive ? 1 : 0)]
         }
         text.gauge(
             "evenkeel_last_run_needs_person",
             unit: nil,
-            "1 if the last run failed or crashed, and needs attention."
+            "1 if the latest run failed or crashed and needs attention, otherwise 0."
         ) {
             [(labels, run.stopCause == .failure || run.stopCause == .crash ? 1 : 0)]
         }
@@ -74,7 +82,7 @@ struct LiveMetrics: Sendable {
         text.gauge(
             "evenkeel_last_run_node_cordoned_timestamp_seconds",
             unit: "seconds",
-            "When the unfinished last run cordoned this node."
+            "Unix time at which the latest run cordoned this node. Reported only while that run is unfinished."
         ) {
             timestamps(cordonedAt.filter { cordoned.contains($0.key) }, cluster: cluster)
         }

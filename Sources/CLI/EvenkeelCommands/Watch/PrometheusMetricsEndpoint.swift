@@ -9,7 +9,10 @@ struct PrometheusMetricsEndpoint: Sendable {
     /// - Throws: `CommandError` if the address is invalid.
     init(address text: String) throws {
         guard let server = ReadOnlyHTTPServer(address: text), server.port > 0 else {
-            throw CommandError("--metrics-listen \(text): is not an address: write it as 127.0.0.1:9464", code: .usage)
+            throw CommandError(
+                "invalid --metrics-listen address \"\(text)\"; use the form 127.0.0.1:9464",
+                code: .usage
+            )
         }
         self.server = server
     }
@@ -22,7 +25,7 @@ struct PrometheusMetricsEndpoint: Sendable {
     /// Binds the address, so that a failure is reported before any work begins.
     func listen() async throws -> ReadOnlyHTTPServer.Listener {
         do { return try await server.listen() } catch {
-            throw CommandError("--metrics-listen \(server.host):\(server.port): cannot listen: \(error)")
+            throw CommandError("cannot listen on \(server.host):\(server.port) (--metrics-listen): \(error)")
         }
     }
 

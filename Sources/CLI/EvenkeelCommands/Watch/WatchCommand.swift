@@ -13,9 +13,10 @@ struct WatchCommand: AsyncParsableCommand {
         commandName: "watch",
         abstract: "Record the health of workloads, PodDisruptionBudgets and nodes between runs, until stopped.",
         discussion: """
-            Writes to observations.sqlite, next to the run records, for `evenkeel report`, and makes no changes to the \
-            cluster. Periods without data, when the API server is unreachable or the process was killed, are recorded \
-            as gaps and count as neither uptime nor downtime. Run it as a service; stop it with Ctrl-C or SIGTERM.
+            Makes no changes to the cluster. Observations are written to observations.sqlite, next to the run records, \
+            and are used by `evenkeel report`. Periods without data (the API server was unreachable or the process was \
+            killed) are recorded as gaps and count as neither uptime nor downtime. Run this command as a service; stop \
+            it with Ctrl-C or SIGTERM.
 
             Probes in the config file (`probes:`) check workloads as their users would, each at its own interval. \
             Their response times are recorded.
@@ -33,7 +34,7 @@ struct WatchCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("state-dir"),
         help: ArgumentHelp(
-            "The state directory to record to. Defaults to the one for the cluster's runs.",
+            "The state directory to record to. Defaults to the directory that holds this cluster's run records.",
             valueName: "dir"
         ),
         completion: .directory
@@ -97,14 +98,15 @@ struct WatchCommand: AsyncParsableCommand {
         switch update {
         case .watching(let workloads, let nodes):
             "watching \(workloads.counted("workload")) and \(nodes.counted("node")), recording to \(path)"
-        case .watchLost(let reason): "cannot watch the cluster, retrying: \(reason)"
-        case .timeJumped(let time): "the clock jumped by \(DurationFormatter.text(time)): recorded as a gap"
+        case .watchLost(let reason): "reconnecting to the cluster after a watch error: \(reason)"
+        case .timeJumped(let time):
+            "the clock jumped by \(DurationFormatter.text(time)); that period is recorded as a gap"
         case .clockChanged(let shift):
             "this host's clock was set \(shift < .zero ? "back" : "forward") by "
                 + "\(DurationFormatter.text(shift < .zero ? .zero - shift : shift)): records now use the new time"
         case .alreadyRecorded(let time):
-            "\(path) already has records from \(time.start) to \(time.end), because the clock was ahead earlier; "
-                + "those records are kept, and nothing new is recorded for that period"
+            "\(path) already has records from \(time.start) to \(time.end), written while the clock was ahead; they "
+                + "are kept, and that period is not recorded again"
         }
     }
 }

@@ -61,7 +61,7 @@ package struct Cluster: Hashable, Sendable {
 
     package static let etcd = "etcd"
     /// A second etcd that stores only events, as with kops.
-    package static let eventsEtcd = "the events etcd"
+    package static let eventsEtcd = "events etcd"
     /// The datastore of MicroK8s.
     package static let dqlite = "dqlite"
     /// The words that this orchestrator uses for nodes, pods and other objects.

@@ -25,7 +25,7 @@ package struct PlatformSpecificTerminology: Hashable, Sendable, Codable {
     /// The text that explains why a drain does not evict a DaemonSet pod, or its equivalent in another orchestrator.
     package var daemonPodText: LocalizableMessage = "its DaemonSet would recreate it on this node"
     /// The text that describes nodes that the pod's node affinity excludes.
-    package var excludedNodesText: LocalizableMessage = "outside its node affinity"
+    package var excludedNodesText: LocalizableMessage = "excluded by the pod's node affinity"
     package var nodeAffinityFix: LocalizableMessage = "relax the pod's node affinity, or add a matching node"
     /// Extra advice for an anti-affinity conflict. Empty if this orchestrator has no such option.
     package var antiAffinityFix: LocalizableMessage = ", or use preferred anti-affinity"

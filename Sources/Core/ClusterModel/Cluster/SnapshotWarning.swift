@@ -20,14 +20,17 @@ extension SnapshotWarning {
     package var message: LocalizableMessage {
         switch self {
         case .unknownNode(let pod, let node):
-            "pod \(pod): node \(node) is not in the snapshot, so the pod counts toward PDBs but uses no capacity"
+            """
+            pod \(pod) is on node \(node), which is not in the snapshot, so the pod counts toward PDBs but uses no \
+            capacity
+            """
         case .ownerCycle(let workload):
-            "\(workload): treated as a standalone workload, because its owner references form a cycle"
-        case .duplicate(let object): "\(object): has two different definitions; using the later one"
+            "\(workload): treated as a standalone workload, because its ownerReferences form a cycle"
+        case .duplicate(let object): "\(object) is defined twice with different content; using the last definition"
         case .foreignFile(let file): "\(file): skipped, because the file contains no Kubernetes objects"
         case .notPermitted(let kind): "no permission to list \(kind)"
         case .notServed(let kind):
-            "\(kind) are not served by this API server, so the rules that depend on them are not applied"
+            "this API server does not serve \(kind), so the checks that need this resource are skipped"
         case .remark(let text, _, _): text
         }
     }

@@ -27,11 +27,11 @@ struct UnavailableWebhook: Sendable {
         let creation = known.filter { $0.interceptsCreation(pod, inNamespaceWith: labels ?? [:]) }
         let matching = creation + known.filter { $0.interceptsEviction(of: pod, inNamespaceWith: labels ?? [:]) }
         guard let first = matching.first else { return nil }
-        let what: LocalizableMessage = creation.isEmpty ? "its eviction" : "new pods like it"
+        let what: LocalizableMessage = creation.isEmpty ? "the pod's eviction" : "the replacement pod"
         let configurations = Set(matching.map(\.configuration)).sorted().joined(separator: " ")
         return .forbidden(
-            why: "the API server rejects \(what), because webhook \(first.name) fails closed and \(reason)",
-            fix: "\(fix); if the webhook is no longer needed: \(command: "kubectl delete \(configurations)")"
+            why: "the API server would reject \(what), because webhook \(first.name) fails closed and \(reason)",
+            fix: "\(fix); if the webhook is no longer needed, delete it: \(command: "kubectl delete \(configurations)")"
         )
     }
 
@@ -47,7 +47,7 @@ struct UnavailableWebhook: Sendable {
         switch cause {
         case .serviceMissing: "reinstall the component behind Service \(id)"
         case .scaledToZero(let workload): "scale up \(workload)"
-        case .noReadyPod(let pod): "wait until \(pod) is Ready, and fix it if it does not recover"
+        case .noReadyPod(let pod): "wait for \(pod) to become Ready, or fix it if it does not recover"
         }
     }
 }

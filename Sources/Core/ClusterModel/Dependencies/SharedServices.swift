@@ -8,6 +8,8 @@ package struct SharedServices: Hashable, Sendable {
     package var entryPoints: [EntryPointDaemonSet] = []
     /// True if Evenkeel takes each node out of a load balancer before its maintenance.
     package var hasLoadBalancer = false
+    /// True if a Service accepts external traffic on every node, also on one that has been drained.
+    package var hasNodePorts = false
     private var indicesByServer: [WorkloadID: [Int]] = [:]
     private var indicesByUser: [WorkloadID: [Int]] = [:]
     private var indicesByClaim: [ClaimID: [Int]] = [:]
@@ -29,9 +31,6 @@ package struct SharedServices: Hashable, Sendable {
     package func served(by workload: WorkloadID) -> [SharedService] {
         indicesByServer[workload]?.map { all[$0] } ?? []
     }
-
-    /// The registries and storage servers that the workload uses.
-    package func used(by workload: WorkloadID) -> [SharedService] { indicesByUser[workload]?.map { all[$0] } ?? [] }
 
     /// The registries and storage servers that the pod uses.
     package func used(by pod: Pod) -> [SharedService] {

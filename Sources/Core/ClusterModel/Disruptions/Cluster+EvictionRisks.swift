@@ -95,8 +95,8 @@ package struct EvictionRiskFinder: Sendable {
         {
             caveats.append(
                 .forbidden(
-                    why: "the API server rejects its replacement pod: \(reason)",
-                    fix: "fix the pod template, or the rule that rejects it"
+                    why: "the API server would reject the replacement pod (\(reason))",
+                    fix: "fix the pod template, or the admission rule that rejects the pod"
                 )
             )
         }
@@ -137,8 +137,8 @@ package struct EvictionRiskFinder: Sendable {
                 "the data in volume \(volume) exists only on this machine, and the replacement pod may start on "
                 + "another machine with an empty directory",
             fix:
-                "pin the pod to this machine with a nodeSelector, or give PersistentVolume \(volume) a nodeAffinity "
-                + "on kubernetes.io/hostname; waive this if the directory is the same on all nodes"
+                "pin the pod to this node with a nodeSelector, or give PersistentVolume \(volume) a nodeAffinity on "
+                + "kubernetes.io/hostname; waive this obstacle if all nodes share the directory"
         )
     }
 
@@ -148,7 +148,10 @@ package struct EvictionRiskFinder: Sendable {
         guard let id = pod.workload, let next = revisions[id]?.changedRevision(of: pod) else { return nil }
         guard let first = brokenRevisions[id]?[next] else { return .revision(id) }
         return .forbidden(
-            why: "its StatefulSet would recreate the pod from another revision, which has no Ready pod (\(first))",
+            why: """
+                its StatefulSet would recreate the pod from a different revision, and no pod of that revision is \
+                Ready (see \(first))
+                """,
             fix: "wait for \(first) to become Ready; if it does not, fix that pod or roll back the StatefulSet"
         )
     }
@@ -169,15 +172,15 @@ extension Cluster {
     /// Returns advice for an unhealthy pod that keeps its StatefulSet from creating pods with higher ordinals.
     fileprivate func unblockingFix(from pod: Pod) -> LocalizableMessage {
         guard pod.terminating, let podNode = pod.node.flatMap(node) else {
-            return "wait until \(pod.id) is Ready, and fix it if it does not recover"
+            return "wait for \(pod.id) to become Ready, or fix it if it does not recover"
         }
         if podNode.ready {
             return
                 "find out why \(pod.id) is stuck Terminating on \(podNode.name): check its containers, volumes and finalizers"
         }
         return
-            "fix \(podNode.name), where \(pod.id) is stuck Terminating; if that machine is permanently off: "
-            + "\(command: "kubectl delete node \(podNode.name)")"
+            "fix \(podNode.name), where \(pod.id) is stuck Terminating; if that machine is permanently off, delete "
+            + "the node: \(command: "kubectl delete node \(podNode.name)")"
     }
 
     /// Finds the broken StatefulSet revisions: they have pods, but no Ready pod. Returns one pod of each.
@@ -209,24 +212,27 @@ extension EvictionRisk {
         case .migrates: return nil
         case .refuses(let reason):
             return .immovable(
-                why: "its virtual machine has evictionStrategy LiveMigrate but cannot migrate: \(reason)",
+                why: "the virtual machine has evictionStrategy LiveMigrate but cannot migrate (\(reason))",
                 fix: "stop the virtual machine during maintenance, or remove what blocks the migration"
             )
         case .shutsDown:
             if machine.hasController { return nil }
             return .forbidden(
-                why: "KubeVirt shuts down its virtual machine, and no VirtualMachine restarts it",
-                fix: "set evictionStrategy LiveMigrate on the VirtualMachineInstance, or waive this"
+                why: """
+                    KubeVirt would shut down the pod's virtual machine, and there is no VirtualMachine object to \
+                    restart it
+                    """,
+                fix: "set evictionStrategy LiveMigrate on the VirtualMachineInstance, or waive this obstacle"
             )
         case .unknown:
             guard let claim = volumes.first(where: { !$0.isForManyNodes })?.claim else { return nil }
             return .forbidden(
                 why:
-                    "KubeVirt cannot migrate the virtual machine, because PVC \(claim) is not ReadWriteMany; KubeVirt "
-                    + "denies the eviction if the VM's evictionStrategy is LiveMigrate",
+                    "KubeVirt cannot live-migrate the virtual machine, because PVC \(claim) is not ReadWriteMany",
                 fix:
-                    "stop the virtual machine during maintenance, or move its disk to a ReadWriteMany PVC; waive this "
-                    + "if the VirtualMachineInstance has no evictionStrategy, because the VM then restarts on another node"
+                    "if its evictionStrategy is LiveMigrate, stop the VM during maintenance or move its disk to a "
+                    + "ReadWriteMany PVC. If the VirtualMachineInstance has no evictionStrategy, waive this "
+                    + "obstacle; the VM will restart on another node"
             )
         }
     }

@@ -14,7 +14,7 @@ package struct NodeManager: Hashable, Sendable {
             name: "Cluster API",
             key: Node.machineAnnotation,
             repairSwitch:
-                "in the management cluster, annotate their Machines with cluster.x-k8s.io/skip-remediation until the run ends"
+                "in the management cluster, annotate the nodes' Machines with cluster.x-k8s.io/skip-remediation until the run ends"
         ),
         NodeManager(name: "Karpenter", key: "karpenter.sh/nodepool", addsNodesOnDemand: true),
         NodeManager(name: "Karpenter", key: "karpenter.sh/provisioner-name", addsNodesOnDemand: true),

@@ -21,6 +21,4 @@ package struct DRADeviceInventory: Hashable, Sendable {
         self.uncounted = uncounted
         self.areKnown = areKnown
     }
-
-    package var isEmpty: Bool { capacity.isEmpty && claims.isEmpty && uncounted.isEmpty }
 }

@@ -4,7 +4,10 @@ extension PodID: Codable {
         let container = try decoder.singleValueContainer()
         let text = try container.decode(String.self)
         guard let id = PodID(text) else {
-            throw DecodingError.dataCorruptedError(in: container, debugDescription: "\(text) is not NAMESPACE/NAME")
+            throw DecodingError.dataCorruptedError(
+                in: container,
+                debugDescription: "\"\(text)\" is not in the form NAMESPACE/NAME"
+            )
         }
         self = id
     }
@@ -22,7 +25,7 @@ extension WorkloadID: Codable {
         guard let id = WorkloadID(text) else {
             throw DecodingError.dataCorruptedError(
                 in: container,
-                debugDescription: "\(text) is not KIND NAMESPACE/NAME"
+                debugDescription: "\"\(text)\" is not in the form KIND NAMESPACE/NAME"
             )
         }
         self = id

@@ -23,7 +23,7 @@ extension Cluster {
             UpgradeCheckSkippedWarning(
                 check,
                 because: "no permission to list \(kinds.joined(separator: ", "))",
-                fix: "bind a role that allows it"
+                fix: "bind a role that grants this permission"
             )
         }
     }
@@ -61,7 +61,7 @@ extension PreUpgradeClusterFacts {
             return UpgradeCheckSkippedWarning(
                 check,
                 because: "\(reason)",
-                fix: "retry when the API server allows this request"
+                fix: "retry once the API server allows this request"
             )
         }
     }

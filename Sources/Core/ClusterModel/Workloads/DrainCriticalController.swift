@@ -161,9 +161,9 @@ package struct UnhealthyDrainCriticalController: Hashable, Sendable {
             guard component.schedules(pod) else { return nil }
             loss = "no new pod can be scheduled"
         } else if let kind = pod.owner?.kind, component.creates(podsOf: kind) {
-            loss = "nothing recreates pods of a \(kind)"
+            loss = "pods owned by a \(kind) cannot be recreated"
         } else if let volume = volumes.first(where: component.attaches) {
-            loss = "the volume of \(volume.claim) cannot be attached to another node"
+            loss = "the volume of PVC \(volume.claim) cannot be attached to another node"
         } else {
             return nil
         }
@@ -215,8 +215,8 @@ extension Cluster {
         for (program, pod) in broken {
             absent[program] = UnhealthyDrainCriticalController(
                 component: program,
-                reason: "no pod of \(program.name) is Ready (\(pod.id))",
-                fix: "wait until \(pod.id) is Ready, and fix it if it does not recover"
+                reason: "no \(program.name) pod is Ready (see \(pod.id))",
+                fix: "wait for \(pod.id) to become Ready, or fix it if it does not recover"
             )
         }
         return absent.filter { !running.contains($0.key) }.values.sorted { $0.component.name < $1.component.name }
@@ -232,11 +232,34 @@ extension Cluster {
             !pod.isHealthy && !pod.isFinished && pod.node.flatMap(node)?.ready == true
         }.sorted { ($0.node ?? "", $0.id) < ($1.node ?? "", $1.id) }
     }
+
+    /// The CSI DaemonSets that a node lacks, although its CSINode lists their drivers. A CSINode keeps a driver after
+    /// the plugin is gone, so the scheduler still sends pods with such volumes there.
+    ///
+    /// A node counts only if it has fewer plugins than drivers, and a node with the same drivers has more plugins.
+    package var missingStoragePlugins: [(node: String, plugin: WorkloadID)] {
+        var plugins: [String: Set<WorkloadID>] = [:]
+        for index in podIndices(whereTemplate: { $0.isDaemon && $0.workload?.isStoragePlugin == true }) {
+            guard let node = pods[index].node, let workload = pods[index].workload else { continue }
+            plugins[node, default: []].insert(workload)
+        }
+        let groups = Dictionary(grouping: nodes.filter(\.ready).map(\.name).sorted()) {
+            Set(volumeLimits[$0, default: [:]].keys)
+        }
+        return groups.flatMap { drivers, names -> [(node: String, plugin: WorkloadID)] in
+            let most = names.map { plugins[$0, default: []] }.max { $0.count < $1.count } ?? []
+            return names.compactMap { node in
+                let own = plugins[node, default: []]
+                guard own.count < min(drivers.count, most.count) else { return nil }
+                return most.subtracting(own).min().map { (node, $0) }
+            }
+        }.sorted { $0.node < $1.node }
+    }
 }
 
 extension DrainCriticalController {
     fileprivate static func isNodeAgent(_ workload: WorkloadID) -> Bool {
-        networkPlugins.contains { workload.name.hasPrefix($0) } || workload.name.split(separator: "-").contains("csi")
+        networkPlugins.contains { workload.name.hasPrefix($0) } || workload.isStoragePlugin
     }
 
     /// The name prefixes of the DaemonSets of network plugins.
@@ -245,6 +268,10 @@ extension DrainCriticalController {
         "kube-ovn-cni",
         "kube-router", "ovnkube-node", "rke2-canal", "weave-net",
     ]
+}
+
+extension WorkloadID {
+    fileprivate var isStoragePlugin: Bool { name.split(separator: "-").contains("csi") }
 }
 
 extension Pod {

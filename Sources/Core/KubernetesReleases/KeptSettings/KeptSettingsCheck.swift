@@ -82,21 +82,25 @@ package struct KeptSettingsCheck {
             if case .flag = name, !isPresent, component != "etcd" { return nil }
             let source = component == "kubelet" ? "the ConfigMap kubelet-config" : Self.configMap
             return result(
-                "writes \(patched.described(name)) into \(place), because the component's ConfigMap contains that setting",
-                fix: "if this node should not get the setting, change \(source)",
+                "will write \(patched.described(name)) to \(place), because that setting is in the component's ConfigMap",
+                fix: "if this node should not have the setting, change \(source)",
                 isObstacle: false
             )
         }
         guard isPresent else {
             if isHarmlessAddition(name) { return nil }
-            let removal = "add the setting now, or add a JSON patch that removes it \(toPatch("+json"))"
+            let removal = """
+                if you want the setting, add it there now so that this check passes; otherwise remove it by adding a \
+                JSON patch \(toPatch("+json"))
+                """
             return result(
                 "would add \(patched.described(name)) to \(place)",
                 fix: component == "kube-proxy" ? wayToKeep(name) : removal
             )
         }
         if patched[name].isEmpty {
-            let doubt = areDefaultsUnknown ? "; Evenkeel did not check whether that is the kubelet's default" : ""
+            let doubt =
+                areDefaultsUnknown ? ", and Evenkeel could not tell whether that value is the kubelet's default" : ""
             var removal = result("would remove \(present.described(name)) from \(place)\(doubt)", fix: wayToKeep(name))
             removal.isCertain = !areDefaultsUnknown
             return removal
@@ -124,7 +128,7 @@ package struct KeptSettingsCheck {
         }
         switch (name, section, value?.extraVolume) {
         case (.image, _, _): return "set imageRepository in \(Self.configMap), or add the image \(toPatch())"
-        case (.command, _, _): return "add a JSON patch with the command \(toPatch("+json"))"
+        case (.command, _, _): return "to keep your command, add a JSON patch \(toPatch("+json"))"
         case (.flag(let flag), let section?, _): return wayToKeep(flag: flag, in: section)
         case (.variable(let variable), let section?, _) where !isV1beta3:
             return #"add {"name": "\#(variable)", "value": VALUE} to \#(section).extraEnvs in \#(Self.configMap)"#
@@ -132,7 +136,9 @@ package struct KeptSettingsCheck {
             return "add \(volume) to \(section).extraVolumes in \(Self.configMap)"
         default:
             let patch = value?.patch.map { $0.before + present.shown(name).joined(separator: ", ") + $0.after } ?? ""
-            let forAll = component == "kubelet" ? "to the ConfigMap kubelet-config for all nodes, or for one node " : ""
+            let forAll =
+                component == "kubelet"
+                ? "to the ConfigMap kubelet-config to keep it on all nodes; for this node only, add it " : ""
             return "add \(patch) \(forAll)\(toPatch())"
         }
     }
@@ -150,6 +156,8 @@ package struct KeptSettingsCheck {
     }
 
     private func toPatch(_ type: String = "") -> String {
-        "to \(Self.patchTargets[component] ?? component)\(type).yaml in the PATCHES directory"
+        """
+        to \(Self.patchTargets[component] ?? component)\(type).yaml in the playbook's PATCHES directory
+        """
     }
 }

@@ -105,7 +105,7 @@ struct PlanFilePolicy: Hashable, Codable {
     private func readCanary() throws(PlanFileError) -> CanaryPolicy? {
         guard let canary else { return nil }
         if canary.nodes < 1 {
-            throw .value(at: "policy.canary.nodes", found: "\(canary.nodes)", expected: "a number of 1 or more")
+            throw .value(at: "policy.canary.nodes", found: "\(canary.nodes)", expected: "an integer of at least 1")
         }
         let soak = try readSeconds(canary.soakSeconds, at: "policy.canary.soakSeconds")
         return CanaryPolicy(nodes: canary.nodes, soak: soak)
@@ -131,7 +131,9 @@ struct PlanFilePolicy: Hashable, Codable {
     }
 
     private func readLimit(_ text: String, at path: String) throws(PlanFileError) -> CountOrPercent {
-        guard let value = CountOrPercent(text) else { throw .value(at: path, found: text, expected: "N or N%") }
+        guard let value = CountOrPercent(text) else {
+            throw .value(at: path, found: text, expected: "a count or a percentage")
+        }
         return value
     }
 
@@ -164,7 +166,7 @@ extension PlanFilePolicy.WaiverEntry {
             throw .value(
                 at: "\(path).rule",
                 found: rule.rawValue,
-                expected: "foreign-cordon, which cordonOwner requires"
+                expected: "foreign-cordon, because cordonOwner is set"
             )
         }
         // A plan of release 1.0 has the cordon's owner only in the reason.

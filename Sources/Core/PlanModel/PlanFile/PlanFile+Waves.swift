@@ -142,7 +142,7 @@ struct PlanFileFinding: Hashable, Codable {
 
     func finding(at path: String) throws(PlanFileError) -> Finding {
         guard let rule = Finding.Rule(rawValue: rule) else {
-            throw .value(at: "\(path).rule", found: rule, expected: "a rule known to this version")
+            throw .value(at: "\(path).rule", found: rule, expected: "a rule known to this version of Evenkeel")
         }
         guard let severity = Finding.Severity(rawValue: severity) else {
             throw .value(at: "\(path).severity", found: severity, expected: "obstacle, warning or note")

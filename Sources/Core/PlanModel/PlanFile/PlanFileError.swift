@@ -9,17 +9,20 @@ package enum PlanFileError: Error, Hashable, Sendable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .kind(let apiVersion, let kind):
-            "this is \(Self.name(apiVersion, kind)), not a plan: use a file written by evenkeel plan --save "
+            "expected a plan, but found \(Self.name(apiVersion, kind)); use a file written by `evenkeel plan --save` "
                 + "(apiVersion evenkeel/v1, kind Plan)"
         case .value(let path, let found, let expected):
-            "\(path) is \"\(found)\", which is not \(expected): recreate the plan with evenkeel plan --save"
+            """
+            \(path) has the invalid value "\(found)" (expected \(expected)); recreate the plan with `evenkeel plan \
+            --save`
+            """
         case .duplicateWave(let number):
-            "wave \(number) appears twice: recreate the plan with evenkeel plan --save"
+            "wave \(number) appears twice: recreate the plan with `evenkeel plan --save`"
         }
     }
 
     private static func name(_ apiVersion: String?, _ kind: String?) -> String {
-        guard apiVersion != nil || kind != nil else { return "some other file" }
-        return "\(kind ?? "no kind") of \(apiVersion ?? "no apiVersion")"
+        guard apiVersion != nil || kind != nil else { return "a file with no apiVersion or kind" }
+        return "\(kind ?? "no kind") of \(apiVersion ?? "an unspecified apiVersion")"
     }
 }

@@ -27,8 +27,10 @@ struct ExternalEtcdCheck {
         let list = hosts.joined(separator: ", ")
         let message: LocalizableMessage =
             plane.members.isEmpty && request.allMachines.isEmpty
-            ? "\(cluster.datastore) runs on \(list), which matches no node address, so its quorum is not checked"
-            : "\(cluster.datastore) also runs on \(list), which matches no node address, so those members are not maintained"
+            ? """
+            \(cluster.datastore) runs at \(list), but no node has a matching address, so quorum cannot be checked
+            """
+            : "\(cluster.datastore) also has members whose addresses match no node (\(list)), so the plan does not include them"
         let names = (1...).lazy.map { "etcd-\($0)" }.filter {
             cluster.node($0) == nil && !request.hasMachine(named: $0)
         }
@@ -56,9 +58,10 @@ struct ExternalEtcdCheck {
         return Finding(
             rule: .controlPlaneQuorum,
             severity: .note,
-            message: "this plan does not maintain \(machines.map(\.name).joined(separator: ", ")), because the "
-                + "playbook has no steps for the role \(roles)",
-            fix: "maintain them separately, or add a playbook stage with `roles: [\(roles)]`"
+            message:
+                "this plan skips \(machines.map(\.name).joined(separator: ", ")), because the playbook has no steps "
+                + "for the role `\(roles)`",
+            fix: "maintain the skipped hosts separately, or add a playbook stage with `roles: [\(roles)]`"
         )
     }
 }

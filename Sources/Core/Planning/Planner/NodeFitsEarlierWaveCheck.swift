@@ -62,16 +62,20 @@ struct NodeFitsEarlierWaveCheck {
     /// checks find no reason.
     private var quickRejection: (NodeWaveAssignmentExplanation.BlockingRule, String)? {
         if let version = wave.version, let wanted = plannedWave.version, version != wanted {
-            return (.version, "that wave upgrades nodes to \(version), but \(nodeName) is being upgraded to \(wanted)")
+            return (
+                .version, "that wave only upgrades nodes to \(version), and \(nodeName) is being upgraded to \(wanted)"
+            )
         }
         let watched = plan.waves[..<index].filter(\.isCanary).flatMap(\.nodes).count
         if wave.isCanary, let canary = plan.policy.canary, watched + nodes.count > canary.nodes {
-            return (.canary, "that wave is the canary, limited to \(canary.nodes) of the nodes")
+            return (
+                .canary, "that wave is a canary wave, and the limit on canary nodes (\(canary.nodes)) would be exceeded"
+            )
         }
         if let alone = controlPlaneRejection { return (.controlPlane, alone) }
         let limit = plan.policy.nodesOut(of: cluster.nodes.count)
         if nodes.count > limit {
-            return (.maxOut, "that wave is full: it has \(wave.nodes.count), and the node limit is \(limit)")
+            return (.maxOut, "already full (nodes: \(wave.nodes.count), limit: \(limit))")
         }
         return nil
     }
@@ -84,8 +88,9 @@ struct NodeFitsEarlierWaveCheck {
         case (false, let member?) where beside.contains(member): return nil
         case (true, nil) where beside.contains(nodeName):
             return index == 0 || wave.isCanary
-                ? "the playbook must be tested on workers before it runs on \(nodeName)" : nil
-        case (true, let member?): return "control-plane nodes go one at a time, and \(member) is in that wave"
+                ? "the playbook must run on workers before it runs on \(nodeName)" : nil
+        case (true, let member?):
+            return "control-plane nodes are maintained one at a time, and \(member) is in that wave"
         case (false, let member?): return "control-plane node \(member) is in that wave, and must be maintained alone"
         case (true, nil): return "\(nodeName) is a control-plane node and must be maintained alone"
         case (false, nil): return nil

@@ -60,8 +60,11 @@ struct NonNodeMachinePreflightCheck {
             rule: .controlPlaneFirst,
             severity: .obstacle,
             node: name,
-            message: "\(name) is blocked: machine \(first) cannot be upgraded to \(target) yet",
-            fix: "resolve the obstacles on \(first) first"
+            message: """
+                \(name) cannot be upgraded until external host \(first) is at \(target), and that host's upgrade is \
+                blocked
+                """,
+            fix: "resolve the obstacles listed for \(first)"
         )
         finding.blockingControlPlaneNodes = blocked
         return finding
@@ -81,9 +84,10 @@ struct NonNodeMachinePreflightCheck {
             severity: .obstacle,
             node: machine.name,
             subject: machine.name,
-            message: "without \(machine.name), only \(available) of \(memberCount) etcd members are available, "
-                + "because the members on \(down.joined(separator: ", ")) are down",
-            fix: "fix \(first) first"
+            message:
+                "taking \(machine.name) down would leave only \(available) of \(memberCount) etcd members available "
+                + "(too few for quorum), because etcd is already down on \(down.joined(separator: ", "))",
+            fix: "repair \(first) first"
         )
     }
 
@@ -96,7 +100,7 @@ struct NonNodeMachinePreflightCheck {
             rule: .controlPlaneQuorum,
             severity: .warning,
             node: machine.name,
-            message: "the cluster has \(count, kind): the API may be unavailable while \(machine.name) is down",
+            message: "the cluster has only \(count, kind), so the API may be unavailable while \(machine.name) is down",
             fix: "run \(3, kind), or plan for an API outage"
         )
     }
@@ -124,7 +128,7 @@ struct NonNodeMachinePreflightCheck {
         guard request.upgradesControllers, let current = cluster.currentVersion else { return nil }
         if let first = plan.versions.first, first < current, !current.satisfies(first) {
             return MachineVersionSkewViolation(
-                message: "an API server runs \(current), which is newer than \(first)",
+                message: "an API server already runs \(current), which is newer than the target version \(first)",
                 fix: "choose \(current) or newer"
             )
         }
@@ -137,7 +141,9 @@ struct NonNodeMachinePreflightCheck {
                     kubelet.minor < oldest
                 else { continue }
                 return MachineVersionSkewViolation(
-                    message: "\(node.name) at \(kubelet) is too far behind \(version)",
+                    message: """
+                        the kubelet on \(node.name) is at \(kubelet), which is too old for an API server at \(version)
+                        """,
                     fix: "include \(node.name) in the upgrade, or upgrade one minor version at a time"
                 )
             }

@@ -35,18 +35,19 @@ package struct PlanExplainer: Sendable {
             node: name,
             assignments: [],
             findings: plan.findings.filter { $0.node == name },
-            skipReason: isChosen ? nil : "the plan does not select this machine, or has no steps for its role",
+            skipReason: isChosen
+                ? nil : "either the plan does not select this machine, or the playbook has no steps for its role",
             isMaintainedMachine: isMaintained
         )
     }
 
     private func whyNotChosen(_ node: Node) -> String {
         if case .replace(let other, _) = plan.request.purpose { return "the plan only replaces \(other)" }
-        if plan.request.skippedNodes.contains(node.name) { return "the plan skips it" }
-        if !plan.request.selector.matches(node.labels) { return "the plan's selector does not match its labels" }
+        if plan.request.skippedNodes.contains(node.name) { return "the plan explicitly skips this node" }
+        if !plan.request.selector.matches(node.labels) { return "the node's labels do not match the plan's selector" }
         if node.isVirtual, plan.request.nodeNames == nil { return "it is a virtual node for cloud-hosted pods" }
         if plan.request.selects(node) { return "it runs Windows, and Evenkeel maintains only Linux nodes" }
-        return "it is not among the nodes that the plan names"
+        return "the plan does not include this node"
     }
 
     private func assignments(of name: String, at waveIndices: [Int]) -> [NodeWaveAssignmentExplanation.AssignedWave] {

@@ -33,8 +33,8 @@ struct PlanRequestValidator {
             Finding(
                 rule: .missingPool,
                 severity: .warning,
-                message: "no node matches \(selector.text), so this pool's limit has no effect",
-                fix: "fix the labels, or remove the pool"
+                message: "no node matches the pool selector `\(selector.text)`, so that pool's limit has no effect",
+                fix: "correct the labels, or remove the pool"
             )
         }
     }
@@ -48,7 +48,7 @@ struct PlanRequestValidator {
                 severity: .obstacle,
                 node: name,
                 message: "\(name) is not in the cluster",
-                fix: "fix the name, or take a new snapshot"
+                fix: "correct the name, or take a new snapshot"
             )
         }
     }
@@ -59,7 +59,8 @@ struct PlanRequestValidator {
                 rule: .expiredWaiver,
                 severity: .warning,
                 subject: waiver.text,
-                message: "the \(waiver.rule.rawValue) waiver for \(waiver.subject) (\(waiver.reason)) expired at "
+                message:
+                    "the \(waiver.rule.rawValue) waiver for \(waiver.subject) (reason: \(waiver.reason)) expired at "
                     + "\(waiver.expires) and is ignored",
                 fix: "resolve the obstacle, or renew the waiver"
             )

@@ -125,7 +125,7 @@ package struct Planner: Sendable {
             return Finding(
                 rule: .unnamedPatch,
                 severity: .warning,
-                message: "\(prefix) \(minor), but no patch version is specified for the playbook",
+                message: "\(prefix) \(minor), but no patch version was specified for that minor version",
                 fix:
                     "specify it with \(option) \(minor.major).\(minor.minor).PATCH, unless the playbook picks one itself"
             )

@@ -78,11 +78,12 @@ struct PodPlacementSearch {
             free(node, used).firstShortage(of: requests(of: pod)).map { (node: node.name, shortage: $0) }
         }
         let best = short.min { (missingFraction($0.shortage), $0.node) < (missingFraction($1.shortage), $1.node) }
-        guard let best else { return "pod \(pod.id) cannot run on any other node that is schedulable at that point" }
+        guard let best else { return "no other node available at that point could run pod \(pod.id)" }
         let resource = best.shortage.resource
         return
-            "pod \(pod.id) requests \(ResourceQuantityFormatter.text(best.shortage.requested, of: resource)), but the "
-            + "best node, \(best.node), has \(ResourceQuantityFormatter.text(max(0, best.shortage.free), of: resource)) free"
+            "pod \(pod.id) requests \(ResourceQuantityFormatter.text(best.shortage.requested, of: resource)), but "
+            + "even the best candidate, node \(best.node), has only "
+            + "\(ResourceQuantityFormatter.text(max(0, best.shortage.free), of: resource)) free"
     }
 
     private func missingFraction(_ shortage: ResourceAmounts.Shortage) -> Double {

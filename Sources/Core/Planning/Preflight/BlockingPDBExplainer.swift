@@ -30,8 +30,8 @@ struct BlockingPDBExplainer {
         if !limit.isCurrent {
             return (
                 .uncountedBudget, "has a stale status, so it allows no disruptions",
-                "plan again in a minute; if this persists, check the PDB's conditions, because an integer "
-                    + "minAvailable also counts pods without a controller"
+                "plan again in a minute; if the status is still stale, check the PDB's conditions (if it covers pods "
+                    + "without a controller, use an integer minAvailable)"
             )
         }
         if let holdup = limit.operatorBlocker,
@@ -42,12 +42,12 @@ struct BlockingPDBExplainer {
                 return (
                     .exhaustedBudget,
                     "allows no evictions, and \(manager.name) will not relax it until \(pod) is healthy",
-                    "fix \(pod), or remove it permanently using the \(manager.name) procedure"
+                    "repair \(pod), or remove it permanently by following the \(manager.name) documentation"
                 )
             case .component(let program):
                 return (
                     .exhaustedBudget,
-                    "allows no evictions, and \(manager.name), which would relax it, is not running: \(program.reason)",
+                    "allows no evictions, and \(manager.name) cannot relax it, because \(program.reason)",
                     program.fix
                 )
             }
@@ -63,20 +63,20 @@ struct BlockingPDBExplainer {
         if limit.healthy - limit.desired > 0 {
             return (
                 .exhaustedBudget, "currently allows \(limit.allowedByStatus ?? 0) evictions according to its status",
-                "wait until it allows an eviction, then plan again"
+                "wait until the PDB allows an eviction, then plan again"
             )
         }
         if limit.unready > 0, !limit.allowsEvictingUnready {
             return (
                 .unhealthyPods,
-                "requires \(limit.desired) of \(limit.expected) replicas healthy and has \(limit.healthy), so even "
-                    + "the \(limit.unready, "unready \(context.wording.pod)") cannot be evicted",
+                "requires \(limit.desired) of \(limit.expected) replicas to be healthy but has only \(limit.healthy); "
+                    + "this blocks all evictions, even of the \(limit.unready, "unready \(context.wording.pod)")",
                 unhealthyPodsFix(for: limit)
             )
         }
         return (
             .exhaustedBudget,
-            "requires \(limit.desired) of \(limit.expected) replicas healthy and has \(limit.healthy), so none can be evicted now",
+            "requires \(limit.desired) of \(limit.expected) replicas to be healthy and currently has \(limit.healthy), so none can be evicted",
             exhaustedBudgetFix(for: limit)
         )
     }
@@ -91,9 +91,9 @@ struct BlockingPDBExplainer {
         let hasRunningPod = pods.lazy.map { context.cluster.pods[$0] }.contains {
             $0.runsWithoutBeingReady && budget?.selects($0) != false
         }
-        if hasRunningPod { return "get the \(context.wording.pod)s ready" }
+        if hasRunningPod { return "get the \(context.wording.pod)s back to Ready" }
         return context.advice(
-            "get the \(context.wording.pod)s ready\(context.wording.unhealthyPodFix)",
+            "get the \(context.wording.pod)s back to Ready\(context.wording.unhealthyPodFix)",
             patching: limit,
             "\"unhealthyPodEvictionPolicy\":\"AlwaysAllow\""
         )
@@ -113,9 +113,9 @@ struct BlockingPDBExplainer {
             .uncountedBudget,
             "needs the desired replica count, which a \(kind) does not expose, so the API server refuses every eviction",
             kind == "Job"
-                ? "change its selector to exclude Job pods, or delete the Job once it finishes"
-                : "if its \(context.wording.pod)s run to completion, wait for them to finish; if they can be evicted, "
-                    + "replace \(limit.rule) with an integer minAvailable"
+                ? "change the PDB's selector to exclude Job pods, or delete the Job once it finishes"
+                : "if the \(context.wording.pod)s run to completion, wait for them to finish; if they can be "
+                    + "evicted, replace \(limit.rule) with an integer minAvailable"
         )
     }
 
@@ -124,7 +124,7 @@ struct BlockingPDBExplainer {
     /// An extra replica helps only if `minAvailable` is an absolute number. In other PDBs, the required number of pods
     /// grows with the replicas.
     private func exhaustedBudgetFix(for limit: PDBOrDefaultBudget) -> LocalizableMessage {
-        let wait: LocalizableMessage = "wait until its \(context.wording.pod)s are healthy"
+        let wait: LocalizableMessage = "wait until the \(context.wording.pod)s are healthy"
         if case .minAvailable(.count) = limit.rule {
             if limit.isImpossible { return wait }
             guard let pod = representativePod(of: limit), !context.canScheduleReplica(of: pod) else {
@@ -138,7 +138,7 @@ struct BlockingPDBExplainer {
         if let fix = stuckPodFix(for: limit) { return fix }
         guard let pod = limit.firstUnready.map({ context.cluster.pods[$0] }) else { return wait }
         // Suggest waiting first. The unready pod might have just started, for example during a rolling update.
-        return "wait until \(pod.id) is Ready, and fix it if it does not recover"
+        return "wait for \(pod.id) to become Ready, or fix it if it does not recover"
     }
 
     /// The advice if one of the PDB's pods is terminating on a NotReady node. On a powered-off node, the pod never ends
@@ -154,22 +154,25 @@ struct BlockingPDBExplainer {
         }
         guard let stuck, let node = stuck.node else { return nil }
         return
-            "\(stuck.id) is stuck Terminating on \(node), which is not Ready: fix \(node), or release the pod if the "
-            + "machine is powered off: `evenkeel drain \(node) --powered-off \(node)`"
+            "\(stuck.id) is stuck Terminating on \(node), which is not Ready; fix \(node) or, if the machine is "
+            + "powered off, force-delete the pod: `evenkeel drain \(node) --powered-off \(node)`"
     }
 
     private func explainImpossible(_ limit: PDBOrDefaultBudget) -> Explanation {
         if let claim = limit.claimBlockingMigration {
             return (
                 .impossibleBudget,
-                "allows no evictions because its virtual machine cannot be migrated: PVC \(claim) is not ReadWriteMany",
+                """
+                allows no evictions, because the virtual machine it covers cannot be migrated (PVC \(claim) is not \
+                ReadWriteMany)
+                """,
                 "stop the virtual machine during maintenance, or move its disk to a ReadWriteMany PVC"
             )
         }
         return (
             .impossibleBudget,
-            "requires \(limit.desired) of \(limit.expected) healthy\(partialSelectionText(for: limit)): it never allows eviction"
-                + (limit.firstUnready.map { ", and \(context.cluster.pods[$0].id) is not Ready" } ?? ""),
+            "never allows an eviction (\(limit.desired) of \(limit.expected) must be healthy\(partialSelectionText(for: limit)))"
+                + (limit.firstUnready.map { "; in addition, \(context.cluster.pods[$0].id) is not Ready" } ?? ""),
             impossibleBudgetFix(for: limit)
         )
     }
@@ -178,7 +181,7 @@ struct BlockingPDBExplainer {
     /// first, or changing the PDB would not help.
     private func impossibleBudgetFix(for limit: PDBOrDefaultBudget) -> LocalizableMessage {
         guard let pod = limit.firstUnready, !isUnschedulable(pod) else { return budgetChangeWithOwner(limit) }
-        return "get its \(context.wording.pod)s ready, then \(budgetChangeWithOwner(limit))"
+        return "get the \(context.wording.pod)s back to Ready, then \(budgetChangeWithOwner(limit))"
     }
 
     private func isUnschedulable(_ pod: Int) -> Bool {
@@ -187,7 +190,7 @@ struct BlockingPDBExplainer {
 
     /// Builds the text that says that the PDB selects only some pods of a workload, such as a database primary.
     private func partialSelectionText(for limit: PDBOrDefaultBudget) -> LocalizableMessage {
-        partlySelectedWorkload(of: limit).map { ", selected from those of \($0)" } ?? ""
+        partlySelectedWorkload(of: limit).map { " and selects only some pods of \($0)" } ?? ""
     }
 
     private func partlySelectedWorkload(of limit: PDBOrDefaultBudget) -> WorkloadID? {
@@ -206,11 +209,14 @@ struct BlockingPDBExplainer {
                 || context.cluster.startFirstOption(of: context.indexed.pod(pod)) == .flag,
             context.canScheduleReplica(of: pod)
         else { return fix }
-        return "if two instances can run at once, add --start-first, which needs no eviction; or \(fix)"
+        return """
+            if two instances can run at once, add --start-first to start the new one before the old one stops; \
+            otherwise \(fix)
+            """
     }
 
     private func budgetChange(_ limit: PDBOrDefaultBudget) -> Change {
-        if limit.isDefault { return ("set the default budget to at least 1", nil) }
+        if limit.isDefault { return ("set --default-budget to at least 1", nil) }
         if let fix = limit.budget.flatMap({ context.cluster.budget($0) })?.managingOperator?.fix { return (fix, nil) }
         let allowsOne = context.fieldsToAllow(podsDown: 1, under: limit)
         switch limit.rule {
@@ -234,7 +240,11 @@ struct BlockingPDBExplainer {
             let pod = representativePod(of: limit),
             let reason = context.reasonAgainstSecondReplica(of: context.indexed.pod(pod))
         {
-            return ("lower minAvailable to \(lower), because \(reason)", fields)
+            return (
+                """
+                accept an outage by lowering minAvailable to \(lower) (scaling up is not an option, because \(reason))
+                """, fields
+            )
         }
         if let autoscaler = context.cluster.autoscalers[first] {
             let text: LocalizableMessage =
@@ -243,8 +253,8 @@ struct BlockingPDBExplainer {
             return (text, fields)
         }
         let location: LocalizableMessage =
-            context.cluster.workloads[first]?.owner.map { "in the \($0.kind) \($0.name)" }
-            ?? "(minReplicas, if autoscaled)"
+            context.cluster.workloads[first]?.owner.map { "in the \($0.kind) resource \($0.name)" }
+            ?? "(raise minReplicas if autoscaled)"
         return ("scale up to \(count + 1) replicas \(location), or lower minAvailable", fields)
     }
 

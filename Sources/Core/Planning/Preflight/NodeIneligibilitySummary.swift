@@ -7,9 +7,9 @@ struct UnschedulableReason {
     var why: LocalizableMessage
     var fix: LocalizableMessage
 
-    /// Appends "and it cannot wait for NODE" to the message, followed by `reason.why`.
+    /// Appends to the message why the pod cannot wait for its node either.
     mutating func add(_ reason: (why: LocalizableMessage, fix: LocalizableMessage?), waitingFor node: String) {
-        why += "; and it cannot wait for \(node)\(reason.why)"
+        why += "; it also cannot be rescheduled onto \(node)\(reason.why)"
         fix += reason.fix.map { ", or \($0)" } ?? ""
     }
 }
@@ -104,8 +104,8 @@ struct NodeIneligibilitySummary {
         let reasons: [LocalizableMessage] = Kind.allCases.compactMap { kind in
             counts[kind].map { "\($0, "node") \(text(kind))" }
         }
-        let which: LocalizableMessage = reasons.isEmpty ? "there are none" : reasons.joined(separator: "; ")
-        return UnschedulableReason(rule: .pinnedPod, why: "cannot run on any other node: \(which)", fix: fix)
+        let which: LocalizableMessage = reasons.isEmpty ? "there are no other nodes" : reasons.joined(separator: "; ")
+        return UnschedulableReason(rule: .pinnedPod, why: "cannot run on any other node (\(which))", fix: fix)
     }
 
     /// Describes the nodes with this kind of mismatch. The text is the last part of a sentence.
@@ -115,10 +115,10 @@ struct NodeIneligibilitySummary {
         case .labels: "without the required label \(missingLabelsText)"
         case .excluded: wording.excludedNodesText
         case .topologyKeys: "without the topology spread label \(list(kind))"
-        case .taints: "with an untolerated taint: \(list(kind))"
-        case .features: "that do not declare \(list(kind))"
-        case .images: "where it cannot start without \(list(kind))"
-        case .volumes: "that cannot reach its volumes"
+        case .taints: "with the untolerated taint \(list(kind))"
+        case .features: "without declared support for \(list(kind))"
+        case .images: "lacking \(list(kind)), which the pod needs to start"
+        case .volumes: "without access to the pod's volumes"
         }
     }
 
@@ -173,20 +173,23 @@ struct NodeIneligibilitySummary {
         // A Ceph OSD cannot move, because its data is on a disk of its node.
         if pod.labels["app"] == "rook-ceph-osd" {
             if nodeReturnsToService {
-                return "rely on the Rook operator, which lets all storage pods on one node go down together"
+                return """
+                    let the Rook operator manage the PDBs of its OSD pods, so that this pod is allowed to go down with \
+                    its node
+                    """
             }
             return "remove the OSD from Ceph first: mark it out, and purge it once its data has moved"
         }
         if let workloadOwner {
             return
-                "have the operator move the pod by changing the placement in the \(workloadOwner.kind) \(workloadOwner.name)"
+                "change the placement settings in the \(workloadOwner.kind) resource \(workloadOwner.name), so that the operator moves the pod"
         }
         return "remove kubernetes.io/hostname from the pod's nodeSelector, if it can run elsewhere"
     }
 
     /// Text that tells the user which object to edit, such as the custom resource that owns the workload.
     private var ownerHint: LocalizableMessage {
-        workloadOwner.map { ", in the \($0.kind) \($0.name) that manages the pod" } ?? ""
+        workloadOwner.map { " (the pod is managed by the \($0.kind) resource \($0.name))" } ?? ""
     }
 
     private func list(_ kind: Kind) -> String { details[kind, default: []].sorted().joined(separator: ", ") }

@@ -12,7 +12,9 @@ extension PreflightContext {
         _ fields: String?
     ) -> LocalizableMessage {
         guard let budget = limit.budget.flatMap({ cluster.budget($0) }) else { return change }
-        if let owner = budget.owner { return "\(change), in the \(owner.kind) \(owner.name) that manages the PDB" }
+        if let owner = budget.owner {
+            return "\(change) (make the change in the \(owner.kind) resource \(owner.name), which manages the PDB)"
+        }
         guard let fields, canEditDirectly(budget), hasOrdinaryWorkloads(limit) else { return change }
         let command = kubectl("patch", [budget.id]) + " -p " + ShellQuoting.quoted("{\"spec\":{\(fields)}}")
         return "\(change): \(command: "\(command)")"

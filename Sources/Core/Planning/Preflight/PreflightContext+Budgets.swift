@@ -6,7 +6,7 @@ extension PreflightContext {
     func title(of limit: PDBOrDefaultBudget) -> LocalizableMessage {
         let rule: LocalizableMessage = wording.translate("(\(limit.rule))")
         if !limit.isDefault { return "\(wording.shortBudget) \(limit.name) \(rule)" }
-        return "the default \(wording.limit) for \(limit.name)\(limit.isShared ? ", which share it," : "") \(rule)"
+        return "Evenkeel's default \(wording.limit) for \(limit.name)\(limit.isShared ? " combined" : "") \(rule)"
     }
 
     /// Builds the advice for relaxing a disruption limit, such as a PDB, so that `pods` pods may be down at once. Adds
@@ -16,7 +16,7 @@ extension PreflightContext {
         let members = limit.quorum?.members ?? workload.flatMap { cluster.quorumMemberCount(of: $0) } ?? 0
         let change = budgetChange(pods, under: limit, workload)
         if 2 * (members - pods) <= members && members > 0 {
-            return advice(change + ", at the cost of quorum during that time", patching: limit, nil)
+            return advice(change + ", although the workload would then lose quorum", patching: limit, nil)
         }
         return advice(change, patching: limit, fieldsToAllow(podsDown: pods, under: limit))
     }
@@ -28,7 +28,9 @@ extension PreflightContext {
         under limit: PDBOrDefaultBudget,
         _ workload: WorkloadID?
     ) -> LocalizableMessage {
-        if !limit.isDefault { return "relax the \(wording.budget) \(limit.name) to allow \(pods) unavailable" }
+        if !limit.isDefault {
+            return "relax the \(wording.budget) \(limit.name) to allow \(pods) unavailable at a time"
+        }
         if workload?.kind == WorkloadID.serviceKind { return "allow \(pods) unavailable with --default-budget \(pods)" }
         return "give \(limit.name) a PDB with maxUnavailable \(pods)"
     }

@@ -23,6 +23,8 @@ extension PreflightContext {
     }
 
     func jobWaitText(timeout: Duration) -> LocalizableMessage {
-        wording.translate("the drain waits \(timeout.components.seconds / 60) min for it to finish, then evicts it")
+        wording.translate(
+            "the drain evicts a Job pod if it has not finished within \(timeout.components.seconds / 60) min"
+        )
     }
 }

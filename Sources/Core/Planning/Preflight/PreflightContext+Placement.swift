@@ -19,10 +19,14 @@ extension PreflightContext {
         if others.isEmpty {
             let spec = indexed.pod(pod)
             if let (why, fix) = VolumePinningDiagnosis(indexed, spec, on: node).explanation {
-                return UnschedulableReason(rule: .volume, why: "cannot run on any other node: \(why)", fix: fix)
+                return UnschedulableReason(rule: .volume, why: "has no node left to move to, because \(why)", fix: fix)
             }
             if let (why, fix) = reasonIfAllNodesAreDeleted(except: node) {
-                return UnschedulableReason(rule: .pinnedPod, why: "cannot run on any other node: \(why)", fix: fix)
+                return UnschedulableReason(
+                    rule: .pinnedPod,
+                    why: "has no node left to move to, because \(why)",
+                    fix: fix
+                )
             }
             return NodeIneligibilitySummary(
                 cluster,
@@ -43,15 +47,15 @@ extension PreflightContext {
         if let driver = shortfall.flatMap({ indexed.missingDriver($0.resource, on: others) }) {
             return UnschedulableReason(
                 rule: .volume,
-                why: "cannot run on any other node: its volume driver \(driver) is not registered on any of them",
-                fix: "run the driver on another node too"
+                why: "cannot run on any other node, because none of them has the volume driver \(driver) registered",
+                fix: "run the driver on another node as well"
             )
         }
         return UnschedulableReason(
             rule: .noCapacity,
             why: "does not fit on any other node, even an empty one"
                 + (shortfall.map { ": \($0.text(indexed))" } ?? ""),
-            fix: "add a large enough node, or lower \(wording.requests)"
+            fix: "add a node that is large enough, or lower \(wording.requests)"
         )
     }
 
@@ -69,10 +73,10 @@ extension PreflightContext {
             return nil
         }
         let others: LocalizableMessage =
-            affected.count == 1 ? "" : ", and \(affected.count - 1, "other node") will also be deleted"
+            affected.count == 1 ? "" : ", and the remaining \(affected.count - 1, "node") will be deleted too"
         return (
             "\(first.maintenance.description(on: first.name))\(others)",
-            "add a node, or plan again once others have joined"
+            "add a node or wait for new nodes to join, then plan again"
         )
     }
 
@@ -89,12 +93,12 @@ extension PreflightContext {
             // Pending.
             return (why: why, fix: fits && budgetsAllowWaiting(of: pod, on: node) ? fix : nil)
         }
-        if !fits { return (why: ": its replacement pod requests more than that node has", fix: nil) }
+        if !fits { return (why: ", because its replacement pod requests more resources than that node has", fix: nil) }
         let pending = indexed.pendingPods(aheadOf: pod, on: node)
         guard let first = pending.first, !indexed.fitsWhenEmpty(node, pending + [pod]) else { return nil }
         return (
-            why: ": \(indexed.pod(first).id) is Pending and would take the capacity freed on that node",
-            fix: "free up capacity for pending \(wording.pod)s first, or delete them"
+            why: ", because \(indexed.pod(first).id) is Pending and would take its place",
+            fix: "make room elsewhere for the \(wording.pod)s that are already pending"
         )
     }
 
@@ -103,28 +107,31 @@ extension PreflightContext {
         case .answersNodeWebhook:
             let replica: LocalizableMessage = "add a second webhook replica on another node, if two can run at once"
             return (
-                ": it is the only backend of a webhook required to uncordon nodes",
+                ", because it is the only backend of a webhook that is needed to uncordon the node",
                 cluster.onlyNode == nil ? replica : SingleNodeClusterCheck.webhookFix
             )
         case .answersOwnWebhook:
             return (
-                ": the pod serves a webhook that must admit the pod's own replacement",
-                "exclude the pod's own namespace from the webhook"
+                ", because it serves the webhook that must admit its own replacement",
+                "exclude the pod's namespace from the webhook"
             )
         case .runsEvenkeel:
             return (
-                ": it runs Evenkeel, which must stay up to uncordon that node",
-                "give the pod a volume that other nodes can attach, or maintain this node from outside the cluster"
+                ", because it runs Evenkeel, which must stay up to uncordon the node",
+                "run Evenkeel from outside the cluster for this node"
             )
         case .migratesLive:
             return (
-                ": KubeVirt can only move the virtual machine by live migration",
+                ", because KubeVirt keeps the virtual machine running until it can be live-migrated",
                 "stop the virtual machine during maintenance"
             )
         case .mayMigrateLive:
             return (
-                ": with evictionStrategy LiveMigrate, KubeVirt can only move the virtual machine by live migration",
-                "stop the virtual machine during maintenance; waive this obstacle if the VM has a different evictionStrategy"
+                """
+                , because Evenkeel assumes evictionStrategy LiveMigrate, which keeps the virtual machine running \
+                until it can be migrated
+                """,
+                "stop the virtual machine during maintenance; if it uses another evictionStrategy, waive this obstacle"
             )
         }
     }
@@ -138,14 +145,18 @@ extension PreflightContext {
         }
         switch indexed.nodeFilters.requirements(of: pod).mismatch(with: home, afterMaintenance: true) {
         case .taint(let taint):
-            return (", whose taint \(taint.text) it does not tolerate", "remove the taint from \(home.name)")
+            return (
+                ", because it does not tolerate that node's taint \(taint.text)", "remove the taint from \(home.name)"
+            )
         case .nodeSelector(let key, let value):
             let isFixedLabel = key == "kubernetes.io/hostname" || UserDefinedNodeMetadata.isMachineSpecific(label: key)
             let label = "\(key)=\(value)"
-            return (", which lacks the label \(label)", isFixedLabel ? nil : "label \(home.name) with \(label)")
-        case .nodeAffinity: return (": it is a node \(wording.excludedNodesText)", nil)
+            return (
+                ", because that node lacks the label \(label)", isFixedLabel ? nil : "label \(home.name) with \(label)"
+            )
+        case .nodeAffinity: return (", because that node is \(wording.excludedNodesText)", nil)
         case .topologyKey(let key):
-            return (", which lacks the topology spread label \(key)", "label \(home.name) with \(key)")
+            return (", because that node lacks the topology spread label \(key)", "label \(home.name) with \(key)")
         case .features, .images, .volume, nil: return nil
         }
     }
@@ -161,13 +172,18 @@ extension PreflightContext {
             needs.system.map { "kubernetes.io/os=\($0)" }
             ?? needs.windowsBuild.map { "\(Node.windowsBuildLabel)=\($0)" }
         let fix: LocalizableMessage =
-            label.map { "set the nodeSelector \($0) on its pods, or taint \(node)" }
+            label.map { "set the nodeSelector \($0) in the pod template, or taint \(node)" }
             ?? "load \(needs.text) on \(node)"
             // Do not suggest pulling an image whose name starts with `localhost/`, because no registry has such an
             // image.
             + (needs.neverPulled.contains { $0.hasPrefix("localhost/") }
-                ? "" : ", or let the pods pull the image (imagePullPolicy: IfNotPresent)")
-        return ("its replacement pod may be scheduled on \(node), where it cannot start without \(needs.text)", fix)
+                ? "" : ", or set imagePullPolicy: IfNotPresent")
+        return (
+            """
+            the scheduler may wrongly place its replacement on \(node), where it would fail to start because it needs \
+            \(needs.text)
+            """, fix
+        )
     }
 
     /// Builds the blocking finding for a pod that fits on no other node.

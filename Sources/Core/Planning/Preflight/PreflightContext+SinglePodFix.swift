@@ -7,7 +7,7 @@ extension PreflightContext {
         guard let id = pod.workload else { return Self.acceptOutage }
         if cluster.keepsOwnData(pod) {
             return
-                "accept the outage, and schedule it off-peak, because a second replica would not share the volume's data"
+                "accept the outage and schedule it off-peak; a second replica would not help, because it would not share the volume's data"
         }
         guard let option = cluster.startFirstOption(of: pod) else {
             return addReplicaFix(
@@ -38,7 +38,8 @@ extension PreflightContext {
         }
         // A request could reach either replica. An operator might know how to fill a new one.
         let hasUnsharedData = workload?.owner == nil && (id.kind == "StatefulSet" || pod.hasEmptyDir)
-        return hasUnsharedData || cluster.keepsOwnData(pod) ? "a second replica would not share the volume's data" : nil
+        return hasUnsharedData || cluster.keepsOwnData(pod)
+            ? "this workload's data cannot be shared with a second replica" : nil
     }
 
     private static let acceptOutage: LocalizableMessage = "accept the outage, and schedule it off-peak"
@@ -50,13 +51,18 @@ extension PreflightContext {
     private func addReplicaFix(for pod: Pod, of id: WorkloadID, _ advice: LocalizableMessage) -> LocalizableMessage? {
         if reasonAgainstSecondReplica(of: pod) != nil { return nil }
         if let owner = cluster.workloads[id]?.owner {
-            return "\(advice), in the \(owner.kind) \(owner.name) that manages the \(id.kind)"
+            return """
+                \(advice) (set the replica count in the \(owner.kind) resource \(owner.name), which manages the \
+                \(id.kind))
+                """
         }
         if pod.owner?.recreatesPods == true, !id.keepsReplicas { return nil }
         if let autoscaler = cluster.autoscalers[id] {
             return "\(advice): set minReplicas of HorizontalPodAutoscaler \(autoscaler) to 2"
         }
-        guard id.isScalable else { return "\(advice), wherever the replica count of \(id.kind) \(id.name) is set" }
+        guard id.isScalable else {
+            return "\(advice) (raise the replica count of \(id.kind) \(id.name) wherever it is configured)"
+        }
         let command: LocalizableMessage =
             "kubectl -n \(id.namespace) scale \(id.kind.lowercased()) \(id.name) --replicas=2"
         return "\(advice): \(command: command)"

@@ -50,7 +50,7 @@ final class PreflightContext {
 
     /// Describes how long an evicted pod is down if it stays Pending until this node is back.
     func waitDuration(for node: Int) -> LocalizableMessage {
-        if !request.returnsNodes { return "until someone uncordons it" }
+        if !request.returnsNodes { return "until someone uncordons the node" }
         return "for \(ResourceQuantityFormatter.text(estimates.round + maintenanceTime(of: node)))"
     }
 

@@ -65,7 +65,10 @@ struct PreflightReport {
             finding.problem =
                 waiver.cordonOwner == nil
                 ? "\(finding.problem); waived until \(waiver.until): \(waiver.reason)"
-                : "\(finding.problem), the author of this plan, so the node is included and stays cordoned afterward"
+                : """
+                \(finding.problem) (the plan's author), so the node is included in the plan and stays cordoned \
+                afterward
+                """
         } else {
             finding.waiverLosesMajority = obstacle.waiverLosesMajority
             blockedNodes.insert(obstacle.node)

@@ -39,8 +39,8 @@ struct ResourceShortfall {
 
     func text(_ indexed: IndexedCluster) -> LocalizableMessage {
         let name = indexed.resources[resource]
-        return "it requests \(ResourceQuantityFormatter.text(requested, of: name)), and the best-fitting node, "
-            + "\(indexed.node(node).name), is short by \(ResourceQuantityFormatter.text(missing, of: name))"
+        return "it requests \(ResourceQuantityFormatter.text(requested, of: name)), but even the closest fit, "
+            + "\(indexed.node(node).name), is \(ResourceQuantityFormatter.text(missing, of: name)) short"
             + (indexed.attachLimitText(of: resource, on: [node]) ?? "")
     }
 }

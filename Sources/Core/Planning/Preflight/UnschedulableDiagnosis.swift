@@ -74,29 +74,32 @@ struct UnschedulableDiagnosis {
             case .topologySpread: explainSpread(pod)
             case .podAffinity:
                 (
-                    "has affinity to a pod that runs on no other node, even after all possible waves",
-                    "run more of those pods elsewhere, or make the affinity preferred"
+                    """
+                    cannot move in any drain order, because its required pod affinity would match no pod on another \
+                    node
+                    """,
+                    "run matching pods on other nodes, or make the affinity preferred instead of required"
                 )
             case .hostPort:
                 (
                     "binds host \(ports(of: pod)), which is in use on every other eligible node",
-                    "add a node, or free the port on another one"
+                    "add a node, or free the port on an existing node"
                 )
             case .volume:
                 (
-                    "shares a single-node volume with pods that stay on another node",
+                    "shares a ReadWriteOnce volume with pods that stay on another node",
                     "use the volume from only one pod, or make it ReadWriteMany"
                 )
             case _ where !state.relations.ruleSet(of: pod).sharedVolumeCounters.isEmpty:
                 (
-                    "shares a single-node volume with other pods on its node, but disruption budgets allow only one "
-                        + "eviction at a time, so the first pod would wait for the volume, and the next pod for the first",
+                    "shares a ReadWriteOnce volume with other pods on its node, but disruption budgets allow only one "
+                        + "eviction at a time, so the drain would deadlock",
                     "allow all of these pods to be evicted at once, or scale them down to one during maintenance"
                 )
             default:
                 (
-                    "can only move together with the pods it depends on, but disruption budgets allow only one eviction at a time",
-                    "allow all of these pods to be evicted at once"
+                    "must move together with the pods it depends on, but their disruption budgets allow only one eviction at a time",
+                    "relax the disruption budgets of these pods so that they can all be evicted at once"
                 )
             }
         return [UnschedulableReason(rule: rule, why: why, fix: fix)]
@@ -115,17 +118,17 @@ struct UnschedulableDiagnosis {
         let count = state.podsOnNode[node].count - 1
         let why: LocalizableMessage =
             lack.map { ": \($0.text(indexed))\(reservationText(of: $0, from: pod))" }
-            ?? " together with the \(count, "other \(context.wording.pod)") on \(context.nodeName(node))"
-            + (totalShortageText(on: others) ?? ", although it fits on its own")
+            ?? " along with the \(count, "other \(context.wording.pod)") from \(context.nodeName(node))"
+            + (totalShortageText(on: others) ?? ", although it would fit on its own")
         return (
-            "does not fit on any other node, even after all possible waves\(why)",
-            autoscalerFix ?? "add a node or free up that capacity, then plan again"
+            "cannot move in any drain order, because it does not fit on the other nodes\(why)",
+            autoscalerFix ?? "add a node or free up capacity, then plan again"
         )
     }
 
     private var autoscalerFix: LocalizableMessage? {
         indexed.node(node).managers.first(where: \.addsNodesOnDemand).map {
-            "\($0.name) scales up only for Pending pods, so create a placeholder pod of the same size, then plan again once the new node is Ready"
+            "\($0.name) scales up only for Pending pods, so create a placeholder pod large enough to need a new node, then plan again once that node is Ready"
         }
     }
 
@@ -135,7 +138,7 @@ struct UnschedulableDiagnosis {
         guard indexed.reservedAmount(of: lack.resource, on: lack.node, from: pod) > 0 else { return "" }
         let nominatedPods = indexed.initial.nominatedPods[lack.node, default: []].map(indexed.pod)
         let names = nominatedPods.filter { $0.priority >= indexed.pod(pod).priority }.map { "\($0.id)" }
-        return " (the scheduler reserves capacity there for \(names.joined(separator: ", ")))"
+        return " because capacity there is reserved for \(names.joined(separator: ", "))"
     }
 
     /// Describes a resource shortage in total: this node's pods request more than all other nodes together have free.
@@ -146,8 +149,8 @@ struct UnschedulableDiagnosis {
             if wanted <= free { continue }
             let name = indexed.resources[resource]
             return
-                ": they request \(ResourceQuantityFormatter.text(wanted, of: name)), but the other nodes have only "
-                + "\(ResourceQuantityFormatter.text(free, of: name)) free\(indexed.attachLimitText(of: resource, on: others) ?? "")"
+                "; in total they request \(ResourceQuantityFormatter.text(wanted, of: name)), but only "
+                + "\(ResourceQuantityFormatter.text(free, of: name)) would be free\(indexed.attachLimitText(of: resource, on: others) ?? "")"
         }
         return nil
     }
@@ -168,12 +171,13 @@ struct UnschedulableDiagnosis {
         let taken = others.filter { other in avoids.contains { trial.relations.count($0, at: other) > 0 } }
         let example = taken.lazy.compactMap { state.conflictingPod(of: pod, near: $0, leaving: node) }.first
         let which: LocalizableMessage =
-            example.map { ", such as \(indexed.pod($0.pod).id) on \(context.nodeName($0.node))" } ?? ""
+            example.map { " (for example, \(indexed.pod($0.pod).id) on \(context.nodeName($0.node)))" } ?? ""
         return (
-            "has anti-affinity to \(context.wording.pod)s on \(taken.count) of the \(others.count, "other node") it "
-                + "can run on\(which)",
+            "cannot run alongside certain \(context.wording.pod)s, and these occupy \(taken.count) of the "
+                + "\(others.count, "other node") it could otherwise use\(which)",
             "add an eligible node"
-                + (context.canScaleDown(workloadOf: pod) ? ", or scale the \(context.wording.pod)s down by one" : "")
+                + (context.canScaleDown(workloadOf: pod)
+                    ? ", or scale the workload down by one \(context.wording.pod)" : "")
                 + context.wording.antiAffinityFix
         )
     }
@@ -182,11 +186,11 @@ struct UnschedulableDiagnosis {
         let spread = indexed.pod(pod).topologySpread.first
         let lost = spread.flatMap { notReadyNodeInUnavailableDomain(of: $0.topologyKey) }
         let rule: LocalizableMessage =
-            spread.map { "maxSkew \($0.maxSkew) on \($0.topologyKey)" } ?? "its topology spread"
+            spread.map { "maxSkew \($0.maxSkew) on \($0.topologyKey)" } ?? "its topology spread constraint"
         return (
-            "can run on \(candidateNodes(of: pod).count, "other node"), but each would violate \(rule)"
-                + (lost.map { ", because \($0) counts as an empty topology domain" } ?? ""),
-            (lost.map { "fix \($0), or delete its Node object if it is gone; or " } ?? "")
+            "fits on \(candidateNodes(of: pod).count, "other node"), but every placement would violate \(rule)"
+                + (lost.map { ", because \($0) is unavailable and still counts as an empty topology domain" } ?? ""),
+            (lost.map { "repair \($0) (or delete its Node object if it is gone); alternatively, " } ?? "")
                 + "raise maxSkew, or use ScheduleAnyway during maintenance"
         )
     }

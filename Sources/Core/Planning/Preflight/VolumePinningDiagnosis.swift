@@ -22,7 +22,7 @@ struct VolumePinningDiagnosis {
             return ("its PVC \(claim) is not bound", "check the events of PVC \(claim)")
         case .inUse(let claim):
             return (
-                "its PVC \(claim) is limited to one pod, and another pod is using it",
+                "its ReadWriteOncePod PVC \(claim) is in use by another pod",
                 "use \(claim) from only one pod, or make it ReadWriteMany"
             )
         case nil: break
@@ -39,20 +39,24 @@ struct VolumePinningDiagnosis {
         if tied.isLocal {
             return (
                 "\(indexed.cluster.wording.volume) \(tied.claim) is local to \(nodes[index].name), and the "
-                    + "\(others.count, "other node") cannot reach it",
+                    + "\(others.count, "other eligible node") cannot reach it",
                 localVolumeFix(tied.claim, indexed, pod, on: nodes[index].name)
             )
         }
         if tied.binding == .waitsForPod {
             return (
-                "its StorageClass cannot provision a volume for PVC \(tied.claim) on the "
-                    + "\(others.count, "other node") it can run on",
+                "the StorageClass cannot provision a volume for PVC \(tied.claim) on the \(others.count, "other eligible node") "
+                    + "that the pod could otherwise use",
                 "add a node where the StorageClass can provision volumes, or widen its allowed topologies"
             )
         }
+        let problem: LocalizableMessage =
+            "\(indexed.cluster.wording.volume) \(tied.claim) is not reachable from the \(others.count, "other eligible node")"
+        let keys = Set(tied.nodeAffinity.flatMap(\.matchExpressions).map(\.key)).union(tied.topology.keys)
+        let missing: String = keys.filter { key in others.allSatisfy { nodes[$0].labels[key] == nil } }.sorted()
+            .joined(separator: ", ")
         return (
-            "\(indexed.cluster.wording.volume) \(tied.claim) is not reachable from the \(others.count, "other node") "
-                + "it can run on",
+            missing.isEmpty ? problem : "\(problem). The volume can only be used on nodes with the label \(missing)",
             "add a node that can reach the volume, or move its data"
         )
     }

@@ -24,14 +24,14 @@ package struct RebalanceSummary: Hashable, Sendable, Codable {
 
     /// A sentence for the user about the result.
     package var text: LocalizableMessage {
-        if pods == 0 { return "no pod was worth moving to an emptier node" }
-        return "\(pods, "pod") moved to emptier nodes (requested CPU or memory: \(changeText))"
+        if pods == 0 { return "no pods needed rebalancing" }
+        return "\(pods, "pod") moved to less loaded nodes (change in requested CPU or memory: \(changeText))"
     }
 
     /// Describes how rebalancing changes the utilization of the nodes. For example `fullest node from 92% to 71%,
     /// emptiest node from 4% to 48%`.
     package var changeText: LocalizableMessage {
-        "fullest node from \(before.highest)% to \(after.highest)%, emptiest node from \(before.lowest)% to \(after.lowest)%"
+        "busiest node from \(before.highest)% to \(after.highest)%, least busy node from \(before.lowest)% to \(after.lowest)%"
     }
 }
 

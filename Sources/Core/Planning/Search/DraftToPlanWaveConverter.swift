@@ -48,13 +48,15 @@ struct DraftToPlanWaveConverter {
         if draft.isControlPlane {
             return task.startsWithWorker ? Wave.laterControlPlaneReason : Wave.controlPlaneReason
         }
-        var parts = ["\(draft.nodes.count) of \(task.limits.maxOut) allowed out"]
+        var parts = ["\(draft.nodes.count) out of service (node limit \(task.limits.maxOut))"]
         if task.limits.oneZoneAtATime, let first = draft.nodes.first {
             parts.insert("zone \(indexed.node(first).zone ?? "none")", at: 0)
         }
         if draft.isCanary { parts.insert("canary", at: 0) }
         if draft.rounds > 1 { parts.append("\(draft.rounds) rounds") }
-        if let leader = primaryPod(draft) { parts.append("late: hosts leader \(leader)") }
+        if let leader = primaryPod(draft) {
+            parts.append("scheduled late, because the leader pod \(leader) moves in this wave")
+        }
         if let tightest = tightestLimitText(draft) { parts.append(tightest) }
         return parts.joined(separator: "; ")
     }
@@ -74,6 +76,6 @@ struct DraftToPlanWaveConverter {
         let best = draft.evictionsByLimit.max { (share($0), $1.limit) < (share($1), $0.limit) }
         guard let best else { return nil }
         let limit = ledger.limits[best.limit]
-        return "\(limit.name) uses \(best.evictions) of \(limit.allowed * draft.rounds)"
+        return "\(limit.name): \(best.evictions) of \(limit.allowed * draft.rounds) allowed evictions used"
     }
 }

@@ -22,7 +22,6 @@ final class IndexedCluster: Sendable {
     let controlPlane: ControlPlane
     /// The zone number of each node.
     let zone: [Int]
-    let zoneCount: Int
     let nodeFilters: SchedulerNodeFilters
     let relations: InterPodRules
     /// For each pod: what happens after its eviction, such as moving to another node or not being recreated.
@@ -71,7 +70,6 @@ final class IndexedCluster: Sendable {
         let zones = Set(cluster.nodes.map { $0.zone ?? "" }).sorted()
         let numbers = Dictionary(uniqueKeysWithValues: zip(zones, 0...))
         zone = cluster.nodes.map { numbers[$0.zone ?? ""] ?? 0 }
-        zoneCount = zones.count
         nodeFilters = SchedulerNodeFilters(cluster, isOpen: isSchedulable)
         let relations = InterPodRulesBuilder.relations(of: cluster)
         self.relations = relations

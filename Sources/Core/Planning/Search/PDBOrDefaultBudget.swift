@@ -68,9 +68,6 @@ struct PDBOrDefaultBudget {
     /// True if the limit allows no eviction even when all pods are healthy.
     var isImpossible: Bool { desired >= expected && (expected > 0 || !isDefault) }
 
-    /// How many pods a wave may evict in `rounds` batches. For example, 3 batches of 2 pods allow 6 evictions.
-    func maxEvictions(inRounds rounds: Int) -> Int { managingOperator == nil ? rounds * allowed : 1 }
-
     /// How many batches these evictions need. For example, 6 evictions need 3 batches if 2 are allowed at once. Nil if
     /// no eviction is allowed.
     func rounds(for evictions: Int) -> Int? {

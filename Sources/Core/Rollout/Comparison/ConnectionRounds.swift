@@ -40,7 +40,7 @@ struct ConnectionRounds: Sendable {
         )
         triedPods.formUnion(next.flatMap(\.value).map(\.uid))
         let wait = Wait(
-            "the next round of pod connection tests",
+            "waiting for the next round of pod connection tests",
             since: run.now,
             deadline: nil,
             recheckAt: [nextRound]

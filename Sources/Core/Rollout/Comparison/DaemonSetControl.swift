@@ -22,7 +22,7 @@ struct DaemonSetControl: Sendable {
         guard let agent = failingAgent(on: node, in: run) else { return nil }
         if run.stopReason != nil { return .idle }
         let reason: LocalizableMessage =
-            "\(node) is waiting for \(agent), which is also failing independently of maintenance"
+            "\(node) is waiting for \(agent), which is failing for reasons unrelated to maintenance"
         let end = run.deadline(for: run.spec.timeouts.recover, since: start)
         let deadline = Wait.Deadline(end, then: .drifted(reason: reason))
         let recheckAt = [run.comparison.untouchedPods.troubles[agent]?.until].compactMap(\.self)

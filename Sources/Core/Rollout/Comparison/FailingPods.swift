@@ -62,10 +62,10 @@ package enum FailingPods {
             let other = failingNode(of: entry.workload, in: run)
             if let other = other ?? (isOverdue ? run.comparison.untouchedPods.notReadyNode(of: entry.workload) : nil) {
                 excuses[entry.workload] =
-                    "\(entry.pod.id) is failing on \(entry.node), but \(entry.workload) is also failing on \(other), which has not been maintained"
+                    "\(entry.pod.id) is failing on \(entry.node), but \(entry.workload) is also failing on \(other), which this run has not touched"
             } else if !expected.contains(entry.pod.id) {
                 excuses[entry.workload] =
-                    "\(entry.pod.id) is failing on \(entry.node), but similar pods were already failing before maintenance"
+                    "\(entry.pod.id) is failing on \(entry.node), but pods like it were already failing before maintenance"
             }
         }
     }
@@ -149,14 +149,14 @@ package enum FailingPods {
             && isExpectedToServe(starts.last, in: run)
         {
             let text: LocalizableMessage =
-                "was uncordoned, but \(starts.last.pod.id) is failing there: it has exited \(starts.count) times"
+                "\(starts.last.pod.id) has exited \(starts.count) times on the node since the uncordon"
             suspects.append((starts.last, run.now, text))
         }
         for (entry, times) in RestartingPods.restartingPods(cluster, in: run) where times.count >= PodRestarts.limit {
             suspects.append(
                 (
                     entry, run.now,
-                    "was uncordoned, but \(entry.pod.id) is failing there: it has restarted \(times.count) times"
+                    "\(entry.pod.id) has restarted \(times.count) times on the node since the uncordon"
                 )
             )
         }
@@ -224,27 +224,28 @@ package enum FailingPods {
 
     private static func waitText(for entry: Entry) -> LocalizableMessage {
         switch entry.state {
-        case .notReady: "\(entry.pod.id) must start on \(entry.node) first"
-        case .lacks(let trait): "\(entry.pod.id) must get \(trait.text) on \(entry.node) first"
-        case .awaitsConnection, .unreachable: "\(entry.pod.id) must respond on \(entry.node) first"
+        case .notReady: "waiting for \(entry.pod.id) to start on \(entry.node)"
+        case .lacks(let trait): "waiting for \(entry.pod.id) to get \(trait.text) on \(entry.node)"
+        case .awaitsConnection, .unreachable: "waiting for \(entry.pod.id) to respond on \(entry.node)"
         }
     }
 
     private static func failureText(for entry: Entry, in run: RunView) -> LocalizableMessage {
         let (pod, time) = (entry.pod, DurationFormatter.text(run.now.since(entry.since)))
         if case .unreachable(let reason, _) = entry.state {
-            return "was uncordoned, but \(pod.id) is unreachable there: \(reason)"
+            return "\(pod.id) is not responding correctly after the node was uncordoned: \(reason)"
         }
         if case .lacks(let trait) = entry.state {
-            return "was uncordoned, but \(pod.id) lacks \(trait.text) there, which its replicas had"
+            return
+                "\(pod.id) did not get \(trait.text) on the uncordoned node, although earlier pods of its workload did"
         }
         if let error = pod.startProblem?.text ?? pod.lastExitReason {
-            return "was uncordoned, but \(pod.id) is failing there: \(error)"
+            return "\(pod.id) is failing after the node was uncordoned: \(error)"
         }
         guard pod.isWithoutNetwork else {
-            return "was uncordoned, but \(pod.id) is failing there: not Ready after \(time)"
+            return "\(pod.id) is still not Ready after \(time), although the node is back in service"
         }
-        return "was uncordoned, but \(pod.id) still has no network after \(time); check the pod's volumes, the CNI "
-            + "plugin and the container runtime"
+        return "\(pod.id) is still waiting for its sandbox after \(time), possibly because of a problem with volume "
+            + "mounts, the CNI plugin or the container runtime"
     }
 }

@@ -36,7 +36,7 @@ struct FirstNodeTest: Sendable {
         guard let node = PlaybookTest.nodeUnderTest(in: run),
             !draining.isEmpty || wave.nodes.contains(where: { run.nodes[$0]?.awaitsFirstStep == true })
         else { return Decision(effects: gone) }
-        let last: LocalizableMessage = "\(node) is being retested"
+        let last: LocalizableMessage = "verifying \(node) again after its uncordon"
         var test =
             earlier.flatMap { $0.node == node ? $0 : nil }
             ?? Progress(node: node, wait: WaitDescription(last, since: run.now))
@@ -70,7 +70,8 @@ struct FirstNodeTest: Sendable {
         // A repair has changed the node, so it is watched again.
         let end = max(start + time, run.recorded.lastRepairAt.map { $0 + min(time, Self.maxRepeatedWatch) } ?? start)
         guard run.now < end else { return nil }
-        let reason: LocalizableMessage = "monitoring \(node) for \(DurationFormatter.text(time)) after its last step"
+        let reason: LocalizableMessage =
+            "monitoring \(node) for \(DurationFormatter.text(time)) after its last playbook step"
         let mayMove =
             !run.isEvicting && PodStartCheck.waitForUnscheduledPods(in: run) == nil
             && PodStartCheck.servingPod(on: node, in: run) != nil
@@ -97,7 +98,7 @@ struct FirstNodeTest: Sendable {
         if isInService, let blocker = NodeFitness.uncordonBlocker(of: node, cluster, in: run) {
             let (start, limit) = (test.unfitSince ?? run.now, run.spec.timeouts.nodeReady)
             test.unfitSince = start
-            let reason: LocalizableMessage = "was uncordoned, but failed its retest: \(blocker.text(after: limit))"
+            let reason: LocalizableMessage = "a post-uncordon check failed: \(blocker.text(after: limit))"
             let failure = RunEvent.nodeFailed(node: node, phase: .verifying, reason: reason)
             let deadline = Wait.Deadline(run.deadline(for: limit, since: start), then: failure)
             return .wait(Wait("\(node): \(blocker.text())", since: start, deadline: deadline))

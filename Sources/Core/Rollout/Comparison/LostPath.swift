@@ -34,27 +34,27 @@ package struct LostPath: Sendable {
             let list = ports.map { "\($0)" }.joined(separator: ", ")
             if answer.result == .refused { return "port \(list) on \(to) refuses connections from \(from)" }
             return ports.count > 1
-                ? "ports \(list) on \(to) do not respond to \(from)"
-                : "port \(list) on \(to) does not respond to \(from)"
+                ? "ports \(list) on \(to) are unreachable from \(from)"
+                : "port \(list) on \(to) is unreachable from \(from)"
         case .tcp where path.lacksSourceNAT(answer):
-            return "\(from) reaches \(to) with its own source address instead of the node's"
+            return "traffic from \(from) to \(to) is no longer masqueraded to the node's address"
         case .tcp, .http: return "\(from) cannot reach \(to)"
         case .udp, .arrival: return "UDP from \(from) does not reach port \(test.port ?? 0) on \(to)"
-        case .packet: return "full-size packets from \(from) do not reach \(to)"
-        case .speed: return "the network from \(from) to \(to) is much slower"
-        case .loss: return "packets from \(from) to \(to) are being lost"
+        case .packet: return "MTU-sized packets from \(from) do not reach \(to)"
+        case .speed: return "the connection from \(from) to \(to) is much slower than before"
+        case .loss: return "packets from \(from) to \(to) are being dropped"
         case .dns, .resolver:
             return "\(from) gets no valid response from DNS server \(answer.details.first ?? test.host)"
         case .dnsOverTCP:
             return "\(from) gets no response over TCP from DNS server \(answer.details.first ?? test.host)"
         case .name: return "\(from) cannot resolve \(test.name ?? "")"
-        case .hostsFile: return "an /etc/hosts entry overrides DNS with an unreachable address"
+        case .hostsFile: return "/etc/hosts maps a host name to an unreachable address, overriding DNS"
         case .image: return "\(from) cannot pull an image from \(path.registry ?? "")"
-        case .kubeconfig: return "\(from) cannot use the API with \(test.name ?? "")"
+        case .kubeconfig: return "\(from) cannot access the Kubernetes API using \(test.name ?? "")"
         case .ownServer: return OwnServerRequest(test)?.failureText(of: test) ?? path.title
         case .podEnvironment: return test.name.flatMap(PodEnvironment.init)?.failureText ?? path.title
-        case .logs: return "kubectl logs does not work for its pods"
-        case .stream: return "kubectl exec and port-forward do not work for its pods"
+        case .logs: return "kubectl logs fails for pods on the node"
+        case .stream: return "kubectl exec and port-forward fail for pods on the node"
         }
     }
 
@@ -62,7 +62,7 @@ package struct LostPath: Sendable {
         switch source {
         case .machine(node): "the machine"
         case .machine(let other): "\(other)"
-        case .operator: "this host"
+        case .operator: "the host running Evenkeel"
         case .apiServer: "the API server"
         case .probePod: "the probe pod"
         case .pod(let other, _): "a pod on \(other)"
@@ -109,10 +109,10 @@ extension NetworkPath {
         switch test.kind {
         case .tcp where destination != .node && destination != .probePod: return "the connection to \(to)"
         case .tcp, .http, .udp, .arrival: return "port \(test.port ?? 0) on \(to)"
-        case .packet: return "a full-size packet to \(to)"
+        case .packet: return "delivery of MTU-sized packets to \(to)"
         case .dns, .dnsOverTCP, .resolver, .name, .hostsFile: return "a DNS query"
-        case .image: return "a pull from \(registry ?? "")"
-        case .speed, .loss, .kubeconfig, .ownServer, .logs, .stream, .podEnvironment: return "the test \(code)"
+        case .image: return "an image pull from \(registry ?? "")"
+        case .speed, .loss, .kubeconfig, .ownServer, .logs, .stream, .podEnvironment: return "the check `\(code)`"
         }
     }
 

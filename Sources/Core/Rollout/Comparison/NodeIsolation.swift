@@ -18,7 +18,7 @@ enum NodeIsolation {
         guard hasPods, progress.failure?.phase != .returning, progress.remark == nil else {
             return nil
         }
-        var wait = Wait("moving its pods back to other nodes", since: progress.phaseStartedAt, deadline: nil)
+        var wait = Wait("moving pods off the failed node", since: progress.phaseStartedAt, deadline: nil)
         if run.hasEffectInFlight(node) { return .wait(wait) }
         let secondTry = SecondTry(on: node, in: run)
         if let decision = secondTry?.advance() { return decision }

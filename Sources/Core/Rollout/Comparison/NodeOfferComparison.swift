@@ -47,12 +47,14 @@ package struct NodeOfferComparison: Sendable {
                 if new < max(old / 2, needed ?? 0) { loss = "allocatable \(name) (was \(old), now \(new))" }
             case "condition":
                 guard old == "False", new == "True" else { continue }
-                loss = "the condition \(name)=False"
+                loss = "its healthy status (the node now reports \(name))"
             case "address", "runtime-handler": if new == nil { loss = "\(kind) \(name)" }
             case "label", "taint":
                 var earlier = node
                 if kind == "label" { earlier.labels[name] = old } else { earlier.taints.removeAll { $0.key == name } }
-                loss = podThatNeeds(earlier, node).map { "eligibility for \($0), because of \(kind) \(name)" }
+                loss = podThatNeeds(earlier, node).map {
+                    "the ability to run \($0), because the node's \(kind) `\(name)` changed"
+                }
             default: continue
             }
             let (from, to) = (old.map { $0.isEmpty ? "present" : $0 }, new.map { $0.isEmpty ? "present" : $0 })

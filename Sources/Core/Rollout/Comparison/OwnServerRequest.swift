@@ -19,16 +19,16 @@ package enum OwnServerRequest: String {
     func failureText(of test: ConnectionTest) -> LocalizableMessage {
         let component = String(test.name?.drop { $0 != ":" }.dropFirst() ?? "")
         return switch self {
-        case .manifest: "its \(component) does not match its manifest, or is unhealthy"
-        case .leader: "no \(component) is renewing the leader Lease"
-        case .etcd: "its etcd rejects new clients, or has an alarm"
-        case .clients: "its API server does not accept admin.conf under the cluster's name"
-        case .kubelets: "its API server does not let a kubelet read its Node"
-        case .tokens: "its API server does not accept a pod's token"
-        case .keys: "its API server signs tokens or encrypts Secrets with a key that the other API servers lack"
-        case .logs: "its API server cannot read pod logs"
-        case .extensions: "its API server cannot list aggregated APIs, such as metrics"
-        case .admission: "its API server does not admit a copy of a running pod"
+        case .manifest: "the node's \(component) is unhealthy or does not match its manifest"
+        case .leader: "no \(component) is renewing the leader election Lease"
+        case .etcd: "the node's etcd member rejects new clients or has an active alarm"
+        case .clients: "the node's API server fails requests that use the credentials and server name in admin.conf"
+        case .kubelets: "the node's API server does not let kubelets access their own Node objects"
+        case .tokens: "the node's API server rejects service account tokens"
+        case .keys: "the node's API server signs tokens or encrypts Secrets with a key that the other API servers lack"
+        case .logs: "the node's API server cannot read pod logs"
+        case .extensions: "the node's API server cannot list aggregated APIs, such as metrics"
+        case .admission: "the node's API server rejects a dry-run request to create a copy of a running pod"
         }
     }
 }

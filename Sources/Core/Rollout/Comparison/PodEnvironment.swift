@@ -6,13 +6,13 @@ package enum PodEnvironment: String, CaseIterable {
 
     var failureText: LocalizableMessage {
         switch self {
-        case .token: "a new pod gets an empty volume instead of its token"
-        case .files: "a new pod cannot read /etc/hosts or /etc/resolv.conf without root"
-        case .processes: "a new pod is limited to under 256 processes"
-        case .descriptors: "a new pod is limited to under 8192 open files"
-        case .memory: "the node gives its containers a low memory limit"
-        case .privileges: "the container runtime cannot grant a pod the usual capabilities"
-        case .disk: "a new pod has little disk space for files or logs"
+        case .token: "a new pod gets an empty volume instead of its service account token"
+        case .files: "a new pod cannot read /etc/hosts or /etc/resolv.conf as a non-root user"
+        case .processes: "a new pod is limited to fewer than 256 processes"
+        case .descriptors: "a new pod is limited to fewer than 8192 open files"
+        case .memory: "the memory limit that the node imposes on containers is too low"
+        case .privileges: "the container runtime cannot grant a pod the default Linux capabilities"
+        case .disk: "a new pod has too little ephemeral storage for files or logs"
         case .programs: "a new pod cannot run binaries from an emptyDir volume"
         case .hairpin: "a new pod cannot reach itself through a Service"
         }

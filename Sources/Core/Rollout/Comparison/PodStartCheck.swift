@@ -88,7 +88,12 @@ package enum PodStartCheck {
         guard run.now < end, !unprovenNodes(in: run).isEmpty, let cluster = run.cluster,
             hasUnscheduledReplacements(cluster, in: run)
         else { return nil }
-        return Wait("its pods must be scheduled first", since: since, deadline: nil, recheckAt: [end])
+        return Wait(
+            "waiting for the replacements of evicted pods to be scheduled",
+            since: since,
+            deadline: nil,
+            recheckAt: [end]
+        )
     }
 
     /// The short pause of evictions after an uncordon.
@@ -102,7 +107,7 @@ package enum PodStartCheck {
             else { continue }
             let (since, end) = (progress.phaseStartedAt, progress.phaseStartedAt + Self.schedulingTimeout)
             if run.now < end {
-                return Wait("\(name) must accept pods again", since: since, deadline: nil, recheckAt: [end])
+                return Wait("waiting for \(name) to accept pods again", since: since, deadline: nil, recheckAt: [end])
             }
         }
         return nil

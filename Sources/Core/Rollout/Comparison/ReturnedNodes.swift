@@ -48,7 +48,10 @@ struct ReturnedNodes: Sendable {
         if let (node, since) = notReadySince.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) {
             let message = run.cluster?.node(node)?.notReadyMessage
             let failure: LocalizableMessage =
-                "returned to service, but has been NotReady for \(DurationFormatter.text(run.now.since(since)))"
+                """
+                the node returned to service, but has been NotReady for \
+                \(DurationFormatter.text(run.now.since(since)))
+                """
             let end = run.deadline(for: Self.notReadyTimeout, since: since)
             // An undo needs a cordoned node. The run cordons a failed node again only if the failure's phase is `verifying`.
             let undoes =
@@ -78,7 +81,7 @@ struct ReturnedNodes: Sendable {
             NodeFitness.lostConnectionDeadline(on: node, in: run) ?? NodeFitness.verificationDeadline(progress, in: run)
         return Wait(
             hasStartedPod
-                ? "\(node) must pass its connectivity checks first" : "\(node) must start a pod first",
+                ? "waiting for \(node) to pass its connectivity checks" : "waiting for a pod to start on \(node)",
             since: progress.phaseStartedAt,
             deadline: Wait.Deadline(end, then: nil)
         )

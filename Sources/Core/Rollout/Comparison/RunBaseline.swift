@@ -52,14 +52,14 @@ package enum SkippedCheck: String, Hashable, Sendable, Codable, CaseIterable {
 
     package var text: LocalizableMessage {
         switch self {
-        case .podStart: "whether nodes start a probe pod"
+        case .podStart: "probe pod startup"
         case .connectionsToPods: "connections to pods"
         case .connectionsFromPods: "connections from pods to DNS and the API"
         case .connectionsInUse: "the nodes' active connections"
         case .kubeletRequests: "kubectl logs and exec"
-        case .machine: "the machines before and after"
+        case .machine: "machine state before and after maintenance"
         case .services: "probes and load balancer backends"
-        case .realPod: "a real pod on the first node"
+        case .realPod: "whether workloads run on the first maintained node"
         }
     }
 }

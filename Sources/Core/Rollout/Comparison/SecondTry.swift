@@ -82,7 +82,7 @@ struct SecondTry {
     }
 
     private func wait(until end: Instant) -> Wait {
-        let reason: LocalizableMessage = "retrying a pod of \(workload) there"
+        let reason: LocalizableMessage = "testing whether a different pod of \(workload) works on this node"
         return Wait(reason, since: progress.secondTryAt ?? run.now, deadline: nil, recheckAt: [end])
     }
 }

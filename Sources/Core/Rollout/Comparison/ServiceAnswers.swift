@@ -104,7 +104,7 @@ struct ServiceAnswers: Sendable {
             guard let node = leaving.first(where: { working.contains($0) }), working.allSatisfy(isOut),
                 servers.contains(where: { $0.key.node.map(leaving.contains) != true })
             else { return nil }
-            return "\(node) hosts the last healthy server of \(backend) in the load balancer"
+            return "\(node) is the last healthy server in load balancer backend \(backend)"
         }.min()
     }
 
@@ -153,7 +153,7 @@ struct ServiceAnswers: Sendable {
         }
         if let down = run.shortfall(in: cluster), down.healthy == 0 { return "\(down.workload) has no healthy pod" }
         if run.nodes[probe.source]?.needsUncordon == true {
-            return "the probe is sent from \(probe.source), which is out of service"
+            return "the check runs on \(probe.source), which is out of service"
         }
         // A probe that has worked since a node's drain does not need that node.
         let passedAt = passedAt[probe] ?? Instant(milliseconds: 0)
@@ -170,7 +170,7 @@ struct ServiceAnswers: Sendable {
         let isBackendOut = backends.values.contains { $0.allSatisfy { $0.node.map(out.contains) == true } }
         // The node might have announced the address, or be the address.
         return staysOnItsNodes || isBackendOut || probe.kind == .externalAddress
-            ? "the probe might depend on \(node), which is out of service" : nil
+            ? "it depends on \(node), which is out of service" : nil
     }
 
     private func isAnythingStarting(in run: RunView) -> Bool {
@@ -185,8 +185,9 @@ extension ServiceObservation.Answer {
     fileprivate func failure(of observation: ServiceObservation) -> (text: LocalizableMessage, hasData: Bool)? {
         switch self {
         case .works: nil
-        case .fails(let reason): ("\(observation.title) worked before maintenance, but now fails: \(reason)", true)
-        case .noData(let reason): ("\(observation.title) has no result yet: \(reason)", false)
+        case .fails(let reason):
+            ("\(observation.title) is failing (\(reason)), although it worked before maintenance", true)
+        case .noData(let reason): ("\(observation.title) has not been verified yet, because \(reason)", false)
         }
     }
 }

@@ -26,7 +26,7 @@ struct SparePods: Sendable {
         guard PodStartCheck.servingPod(on: node, in: run) == nil, let liveNode = cluster.node(node),
             !liveNode.unschedulable || run.ownsCordon(liveNode)
         else { return nil }
-        var wait = Wait("a pod must move to \(node) first", since: since, deadline: nil)
+        var wait = Wait("waiting for a pod to be scheduled on \(node)", since: since, deadline: nil)
         if run.isEvicting { return .wait(wait) }
         let lastEviction = run.recorded.podStartTracker.lastEviction
         let isSpare = Self.spareTest(for: liveNode, cluster, in: run)

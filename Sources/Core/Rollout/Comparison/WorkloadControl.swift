@@ -90,11 +90,11 @@ enum WorkloadControl {
     ) -> Outcome {
         guard run.hasHadSteps(other) else {
             let reason: LocalizableMessage =
-                "new pods of \(workload) also fail on \(other), which has not been maintained"
+                "new pods of \(workload) also fail on \(other), which this run has not touched"
             return .clearsNode(events: [.nodeCleared(node: node, reason: reason)])
         }
         let reason: LocalizableMessage =
-            "new pods of \(workload) also fail on \(other), and no untouched node can show whether maintenance is the cause"
+            "new pods of \(workload) also fail on \(other); this run has changed that node too, so maintenance may be the cause"
         let halts = !mayRepeat || run.recorded.clearances >= Self.maxClearances
         return .clearsNode(
             events: [.nodeCleared(node: node, reason: reason)] + (halts ? [.drifted(reason: reason)] : [])

@@ -41,7 +41,7 @@ struct Canary: Sendable {
         let first = PlannedWave(rounds: source.rounds, nodes: canary, version: version, isCanary: true)
         let names = canary.joined(separator: ", ")
         let next: LocalizableMessage = canary.count == 1 ? "\(names) goes first" : "\(names) go first"
-        let reason: LocalizableMessage = "the canary still needs \(missing, "maintained node"), so \(next)"
+        let reason: LocalizableMessage = "the canary wave still needs \(missing, "more node"), so \(next)"
         let rest = waves.filter { !$0.nodes.isEmpty }.map(PlannedWave.init)
         return [.record(run.recorded.replanEvent(reason: reason, waves: [first] + rest))]
     }

@@ -27,7 +27,12 @@ enum ControlPlaneBesideWorkers {
                 || run.now < end && !run.session.firstNode.nodesKeepingPods.contains(name)
         }
         return other.map {
-            Wait("\($0) must be drained first", since: node.progress.phaseStartedAt, deadline: nil, recheckAt: [end])
+            Wait(
+                "waiting for \($0) to be drained",
+                since: node.progress.phaseStartedAt,
+                deadline: nil,
+                recheckAt: [end]
+            )
         }
     }
 
@@ -39,7 +44,7 @@ enum ControlPlaneBesideWorkers {
             let end = endOfElection(after: progress, run.cluster?.node(name)?.ready == false)
             if let end, run.now >= end { continue }
             return Wait(
-                "a leader on \(name) might have to fail over",
+                "waiting to evict more pods until any leader election caused by the maintenance of \(name) is over",
                 since: progress.phaseStartedAt,
                 deadline: nil,
                 recheckAt: [end].compactMap(\.self)

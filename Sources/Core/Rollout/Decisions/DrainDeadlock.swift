@@ -28,7 +28,7 @@ struct DrainDeadlock: Sendable {
         deadlockedSince = began
         let due = run.deadline(for: Self.deadlockTimeout, since: began)
         if run.now < due {
-            return .wait(Wait("\(pod.id) must be scheduled", since: began, deadline: nil, recheckAt: [due]))
+            return .wait(Wait("waiting for \(pod.id) to be scheduled", since: began, deadline: nil, recheckAt: [due]))
         }
         guard let node = out.last(where: { !run.hasEffectInFlight($0) && hasCapacity($0, for: pod, cluster) }) else {
             return .idle

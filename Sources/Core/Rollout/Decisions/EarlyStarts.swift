@@ -96,7 +96,14 @@ struct EarlyStarts: Sendable {
     }
 
     private func waitForEarlyStart(at time: Instant, in run: RunView) -> Decision {
-        .wait(Wait("the next search for nodes that can start early", since: run.now, deadline: nil, recheckAt: [time]))
+        .wait(
+            Wait(
+                "waiting to check again whether any node can start ahead of its wave",
+                since: run.now,
+                deadline: nil,
+                recheckAt: [time]
+            )
+        )
     }
 
     /// Lets slow nodes start before the wave ends. Otherwise the next wave would take their place under the limit.

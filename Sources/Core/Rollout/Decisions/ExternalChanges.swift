@@ -11,7 +11,13 @@ enum ExternalChanges {
             return reasonToSkip(node, cluster, in: run).map { .record(.skipped(node: node, because: $0)) }
         }
         if run.spec.haltsOnDrift, case .record(.skipped(let node, let reason, _)) = skips.first {
-            return [.record(.drifted(reason: "\(node) \(reason), and the policy is to halt on drift"))]
+            return [
+                .record(
+                    .drifted(
+                        reason: "\(node) \(reason); the policy requires a halt when the cluster drifts from the plan"
+                    )
+                )
+            ]
         }
         if !skips.isEmpty { return skips }
         let isOver = wave.nodes.allSatisfy { [.skipped, .failed].contains(run.nodes[$0]?.phase) && run.isFinished($0) }

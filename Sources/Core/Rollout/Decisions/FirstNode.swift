@@ -78,7 +78,7 @@ struct FirstNode: Sendable {
     /// The wait of the other nodes. The first node's own waits have the deadlines.
     func waitForFirstNode(in run: RunView) -> Wait? {
         guard let firstNode = name, let since = run.nodes[firstNode]?.phaseStartedAt else { return nil }
-        return Wait("\(firstNode) goes first, to test the playbook", since: since, deadline: nil)
+        return Wait("testing the playbook on \(firstNode) first", since: since, deadline: nil)
     }
 
     /// Returns the node's progress, as if its drain had begun when it last waited for the first node.

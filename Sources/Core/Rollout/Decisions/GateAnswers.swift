@@ -73,7 +73,7 @@ struct GateAnswers: Sendable {
         else {
             return nil
         }
-        wait.reason = "gate \u{201C}\(gate.gate)\u{201D} is closed: \(wait.reason)"
+        wait.reason = "gate \u{201C}\(gate.gate)\u{201D} is blocking the run: \(wait.reason)"
         return wait
     }
 }

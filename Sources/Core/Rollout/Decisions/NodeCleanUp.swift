@@ -74,14 +74,14 @@ enum NodeCleanUp {
         _ cluster: WatchedClusterCache,
         in run: RunView
     ) -> LocalizableMessage? {
-        if !run.spec.returnsNodes, progress.isMaintained { return "it was permanently removed from service" }
+        if !run.spec.returnsNodes, progress.isMaintained { return "the node was permanently removed from service" }
         guard let liveNode = cluster.node(node) else { return nil }
         if let reason = run.pendingSkips[node] { return reason.text }
-        if let workload = progress.failedWorkload { return "a pod of \(workload) failed there" }
+        if let workload = progress.failedWorkload { return "a pod of \(workload) failed on the node" }
         // No check of a cordoned node can show that such a fault is gone.
         if progress.hasFailedInService, let failure = progress.failure { return failure.reason }
         if progress.isMaintained { return nil }
-        if progress.isUntouched, !liveNode.ready, !run.recorded.needsChecks(node) { return "it is not Ready" }
+        if progress.isUntouched, !liveNode.ready, !run.recorded.needsChecks(node) { return "the node is not Ready" }
         return run.recorded.stepWithoutUndo(on: node)
     }
 
@@ -106,10 +106,10 @@ enum NodeCleanUp {
         }
         let since = max(progress.phaseStartedAt, run.recorded.evictedPods[node]?.last?.at ?? progress.phaseStartedAt)
         let end = run.deadline(for: min(NodeIsolation.isolationTimeout, run.spec.timeouts.drain), since: since)
-        let reason: LocalizableMessage = "its steps are not rolled back, because the node still has \(pods, "pod")"
+        let reason: LocalizableMessage = "the rollback did not run, because the node still has \(pods, "pod")"
         return .wait(
             Wait(
-                "draining its last pods",
+                "evicting the remaining pods",
                 since: since,
                 deadline: Wait.Deadline(end, then: .leftCordoned(node: node, reason: reason))
             )
@@ -133,11 +133,11 @@ enum NodeCleanUp {
     private static func act(_ effect: RunEffect, _ progress: NodeProgress) -> Decision {
         let reason: LocalizableMessage =
             switch effect {
-            case .undoStep: "rolling back its steps"
+            case .undoStep: "rolling back the playbook steps"
             case .cordon: "cordoning"
-            case .evict, .delete, .evacuate: "draining its last pods"
+            case .evict, .delete, .evacuate: "evicting the remaining pods"
             case .uncordon: "uncordoning"
-            default: "the node's last action must finish"
+            default: "waiting for the node's last action to finish"
             }
         return .wait(Wait(reason, since: progress.phaseStartedAt, deadline: nil), doing: [effect])
     }

@@ -22,13 +22,13 @@ struct NodeCommands: Sendable {
         guard run.spec.hasBeforeDrain || run.spec.hasAfterReturn else { return nil }
         let since = run.nodes[node]?.phaseStartedAt ?? run.now
         if run.session.inFlight.contains(.runAfterReturn(node: node)) {
-            return .wait(Wait("afterReturn must finish", since: since, deadline: nil))
+            return .wait(Wait("waiting for the afterReturn command", since: since, deadline: nil))
         }
         guard let commands = run.recorded.nodeCommands[node], !commands.hasEndedCordoned else {
             return .record(.nodeCommandsBegan(node: node, hasAfterReturn: run.spec.hasAfterReturn))
         }
         guard run.spec.hasBeforeDrain, !commands.hasRunBeforeDrain else { return nil }
-        let wait = Wait("beforeDrain must finish", since: commands.beganAt, deadline: nil)
+        let wait = Wait("waiting for the beforeDrain command", since: commands.beganAt, deadline: nil)
         return .wait(wait, doing: run.hasEffectInFlight(node) ? [] : [.runBeforeDrain(node: node)])
     }
 
@@ -46,7 +46,7 @@ struct NodeCommands: Sendable {
 
     private func waitForAfterReturn(of nodes: [String], in run: RunView) -> Wait? {
         guard let node = nodes.first else { return nil }
-        let reason: LocalizableMessage = "\(node): \("afterReturn must finish" as LocalizableMessage)"
+        let reason: LocalizableMessage = "\(node): \("waiting for the afterReturn command" as LocalizableMessage)"
         return Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
     }
 

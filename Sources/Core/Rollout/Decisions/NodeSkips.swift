@@ -52,7 +52,10 @@ enum NodeSkips {
         }
         let steps = run.spec.steps[node, default: []].count
         let reason: LocalizableMessage =
-            "\(NodeSkipReason.requested(by: who).text), with \(progress.stepsDone) of \(steps, "step") done"
+            """
+            the node \(NodeSkipReason.requested(by: who).text) with \(progress.stepsDone) of \(steps, "step") \
+            completed
+            """
         return [.record(.nodeFailed(node: node, phase: progress.phase, reason: reason))]
     }
 }

@@ -78,10 +78,15 @@ package enum Rebalancing {
             max(run.spec.timeouts.drain, run.spec.timeouts.recover), run.recorded.rebalanceProgress.moveStartedAt
         )
         let failure: LocalizableMessage =
-            "\(relocation.pod) was being moved to an emptier node, and \(relocation.workload) has not recovered"
+            """
+            \(relocation.pod) was being moved to a less loaded node, but \(relocation.workload) has still not \
+            recovered
+            """
         let halt = RunEvent.halted(reason: "\(failure) after \(DurationFormatter.text(limit))")
         let deadline = Wait.Deadline(run.deadline(for: limit, since: since), then: halt)
-        return .wait(Wait("moving \(relocation.pod) to an emptier node", since: since, deadline: deadline))
+        return .wait(
+            Wait("waiting for \(relocation.pod) to move to a less loaded node", since: since, deadline: deadline)
+        )
     }
 
     /// Chooses the next pod to move to an emptier node, or ends the rebalancing. This is the outcome of

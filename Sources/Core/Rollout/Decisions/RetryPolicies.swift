@@ -40,7 +40,7 @@ package enum RetryPolicies {
         case .retestNode(let node):
             guard run.stopReason == nil, PlaybookTest.nodeUnderTest(in: run) == node else { return nil }
             let limit = last.kind == .noData ? nodeReady : min(PodStartCheck.slowProbeThreshold, nodeReady / 2)
-            let reason: LocalizableMessage = "was uncordoned, but failed its retest: \(last.reason)"
+            let reason: LocalizableMessage = "a post-uncordon check failed: \(last.reason)"
             return RetryPolicy(
                 interval: probePodInterval(check, in: run),
                 deadline: run.deadline(for: limit, since: check.since),
@@ -108,7 +108,10 @@ package enum RetryPolicies {
         guard !run.recorded.stopsAfterCurrentStep, run.recorded.progress(of: task).skippedBy == nil else { return nil }
         let (last, nodeReady) = (check.last, run.spec.timeouts.nodeReady)
         if last.kind == .pending {
-            let failure = RunEvent.taskFailed(task: task, reason: "it is not back in service: \(last.reason)")
+            let failure = RunEvent.taskFailed(
+                task: task,
+                reason: "the machine has not returned to service: \(last.reason)"
+            )
             return RetryPolicy(interval: .seconds(5), deadline: check.since + nodeReady, onTimeout: [failure])
         }
         return RetryPolicy(

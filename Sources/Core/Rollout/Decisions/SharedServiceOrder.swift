@@ -60,10 +60,14 @@ enum SharedServiceOrder {
         case .serverIsDown(let service):
             let server = service.servers.min().map { "\($0)" } ?? service.address
             let need: LocalizableMessage = service.kind == .storage ? "its volume" : "its image"
-            return "\(pod.id) is not evicted while \(server), which serves \(need), is down"
-        case .userHasToLeave(let user): return "\(pod.id) is not evicted before \(user), which depends on it"
+            return "eviction of \(pod.id) is deferred while \(server), which serves \(need), is down"
+        case .userHasToLeave(let user):
+            return "eviction of \(pod.id) is deferred until its dependent pod \(user) has been evicted"
         case .userHasToStart(let user):
-            return "\(pod.id) is not evicted until the new pods of \(user), which depend on it, are healthy"
+            return """
+                eviction of \(pod.id) is deferred until \(user), which depends on that pod, has healthy replacement \
+                pods
+                """
         }
     }
 

@@ -46,9 +46,9 @@ package enum StuckPods {
                 node.progress.leavingSince[pod.uid]
                 ?? max(node.progress.phaseStartedAt, run.recorded.podStartTracker.lastEviction)
             let reason: LocalizableMessage =
-                "\(pod.id) is not evicted, because \(sibling.id) cannot pull its image on \(sibling.node ?? ""): \(problem.text)"
+                "eviction of \(pod.id) is deferred, because \(sibling.id) cannot pull its image on \(sibling.node ?? ""): \(problem.text)"
             let end = run.deadline(for: Self.failedPullTimeout, since: since)
-            return Wait(reason, since: since, deadline: node.failure(at: end, "not drained: \(reason)"))
+            return Wait(reason, since: since, deadline: node.failure(at: end, "the drain timed out; \(reason)"))
         }
         return nil
     }
@@ -63,44 +63,47 @@ package enum StuckPods {
 
     /// Describes missing replicas. Names a pod that does not start, with the reason and the way out.
     static func text(_ short: RunView.MissingReplicas, in run: RunView) -> LocalizableMessage {
-        let count: LocalizableMessage = "\(short.workload) has only \(short.healthy) of \(short.wanted) pods healthy"
+        let count: LocalizableMessage =
+            "\(short.workload) has too few healthy pods (\(short.healthy) of \(short.wanted))"
         if let failure = run.cluster?.workloads[short.workload]?.failure, !failure.isEmpty {
             return "\(count): \(failure)"
         }
         guard let cluster = run.cluster, let pod = cluster.stuckPods(of: short.workload).first,
             let problem = pod.startProblem
         else { return count }
-        let place: LocalizableMessage = pod.node.map { "does not start on \($0)" } ?? "cannot be scheduled"
-        return "\(count): \(pod.id) \(place): \(problem.text); \(wayOut(for: pod, problem, cluster, in: run))"
+        let place: LocalizableMessage = pod.node.map { "cannot start on \($0)" } ?? "cannot be scheduled"
+        return "\(count): \(pod.id) \(place): \(problem.text); \(wayOut(for: pod, problem, cluster))"
     }
 
     private static func wayOut(
         for pod: Pod,
         _ problem: PodStartProblem,
-        _ cluster: WatchedClusterCache,
-        in run: RunView
+        _ cluster: WatchedClusterCache
     ) -> LocalizableMessage {
         let kubectl = "kubectl -n \(pod.id.namespace)"
-        if problem.code == PodStartProblem.unschedulable { return "free up capacity, or uncordon a node that fits" }
+        if problem.code == PodStartProblem.unschedulable {
+            return "to fix this, free up capacity or uncordon a node that has room for the pod"
+        }
         if problem.code == PodStartProblem.crashLoop {
             return "check `\(kubectl) logs \(pod.id.name) --previous`"
         }
         guard problem.isImagePull, let image = pod.images.first(where: { $0.name == problem.image }) else {
             return "check `\(kubectl) describe pod \(pod.id.name)`"
         }
-        if image.pullPolicy == .always { return "fix the image pull, or set the pod's imagePullPolicy to IfNotPresent" }
+        if image.pullPolicy == .always { return "fix the image pull, or set imagePullPolicy to IfNotPresent" }
         let home: LocalizableMessage =
             cluster.nodes.first { $0.has(image) == true }.map { "\($0.name)" } ?? "its previous node"
         return
-            "copy image \(image.name) to \(pod.node.map { LocalizableMessage("\($0)") } ?? "its node"), or cordon the "
-            + "nodes that lack it so that only \(home) can take the pod, then run `\(kubectl) delete pod \(pod.id.name)`"
+            "copy image \(image.name) to \(pod.node.map { LocalizableMessage("\($0)") } ?? "its node"); "
+            + "alternatively, cordon the nodes that lack it and, once \(home) can take the pod, run `\(kubectl) "
+            + "delete pod \(pod.id.name)`"
     }
 }
 
 extension NodeSkipReason {
     /// The node has the last healthy pod of a workload, whose successor might not get its image.
     package static func imageUnavailable(_ reason: LocalizableMessage) -> NodeSkipReason {
-        NodeSkipReason(code: .imageUnavailable, text: "stays in service: \(reason)")
+        NodeSkipReason(code: .imageUnavailable, text: "stays in service because \(reason)")
     }
 }
 

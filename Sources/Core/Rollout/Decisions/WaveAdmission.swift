@@ -17,7 +17,12 @@ package enum WaveAdmission {
     ) -> RunEvent {
         let difference = difference(from: waves, in: run)
         if run.spec.haltsOnDrift {
-            return .drifted(reason: "\(reason), and the policy is to halt on drift: \(difference)")
+            return .drifted(
+                reason: """
+                    \(reason); the policy does not allow automatic replanning when the cluster changes (in a new \
+                    plan, \(difference))
+                    """
+            )
         }
         return run.recorded.replanEvent(reason: "\(reason): \(difference)", waves: waves)
     }
@@ -57,14 +62,18 @@ package enum WaveAdmission {
     private static func difference(from waves: [PlannedWave], in run: RunView) -> LocalizableMessage {
         let before = run.spec.waves[run.waveIndex...]
         var parts: [LocalizableMessage] = []
-        if before.count != waves.count { parts.append("\(waves.count) waves remain instead of \(before.count)") }
+        if before.count != waves.count {
+            parts.append("the number of remaining waves is \(waves.count) instead of \(before.count)")
+        }
         for (old, new) in zip(before, waves) where Set(old.nodes) != Set(new.nodes) {
             let (was, becomes) = (old.nodes.sorted(), new.nodes.sorted())
             parts.append(
-                "wave \(old.number) changes from \(LocalizableMessage.list(was)) to \(LocalizableMessage.list(becomes))"
+                """
+                wave \(old.number) changes from [\(LocalizableMessage.list(was))] to [\(LocalizableMessage.list(becomes))]
+                """
             )
         }
-        if parts.isEmpty { parts.append("the same waves with different rounds") }
+        if parts.isEmpty { parts.append("the waves stay the same, apart from how evictions are batched") }
         let first = Array(parts.prefix(3)).joined(separator: "; ")
         return parts.count > 3 ? "\(first); and \(parts.count - 3) more" : first
     }

@@ -26,7 +26,10 @@ package enum WaveReordering {
         if nodes.isEmpty || Set(nodes) == Set(wave.nodes) { return nil }
         return run.recorded.replanEvent(
             reason:
-                "wave \(wave.number) cannot start yet, so \(LocalizableMessage.list(nodes)) can go first: \(reason)",
+                """
+                wave \(wave.number) cannot start yet, so \(LocalizableMessage.list(nodes)) will go first. Reason for \
+                the delay: \(reason)
+                """,
             waves: waves(beginningWith: nodes, in: run)
         )
     }

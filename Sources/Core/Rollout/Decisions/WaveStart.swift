@@ -56,7 +56,7 @@ struct WaveStart: Sendable {
             run.session.cordons.reopeningDeadline(cluster, in: run) ?? run.now
         )
         let reason: LocalizableMessage? = validationFailure.map {
-            "wave \(wave.number) cannot start yet: \($0)"
+            "waiting to start wave \(wave.number): \($0)"
         }
         let timeout = run.session.inFlight.isEmpty ? postponeOrHalt(wave, in: run) : nil
         let wait = Wait(
@@ -72,7 +72,9 @@ struct WaveStart: Sendable {
     /// version. If it cannot be postponed, the run halts.
     private func postponeOrHalt(_ wave: Wave, in run: RunView) -> RunEvent {
         let reason: LocalizableMessage =
-            "wave \(wave.number) could not be proven safe within \(DurationFormatter.text(run.spec.timeouts.recover))"
+            """
+            wave \(wave.number) was still not safe to start after \(DurationFormatter.text(run.spec.timeouts.recover))
+            """
         let why = validationFailure
         let later = run.spec.waves.dropFirst(run.waveIndex + 1)
         // Only waves with the same target version may overtake the postponed wave. For example, all waves for 1.35 must
@@ -84,7 +86,7 @@ struct WaveStart: Sendable {
         }
         let rest = Array(later.dropFirst(others.count))
         let position: LocalizableMessage =
-            rest.isEmpty ? "now goes last" : "now goes after the other waves for the same version"
+            rest.isEmpty ? "has been postponed until last" : "has been postponed"
         return run.recorded.replanEvent(
             reason: "\(reason), and \(position.with(detail: why))",
             waves: (Array(others) + [wave] + rest).map(PlannedWave.init)

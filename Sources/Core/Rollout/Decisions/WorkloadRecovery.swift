@@ -26,7 +26,7 @@ struct WorkloadRecovery: Sendable {
         if run.now < nextRecoveryCheckAt {
             return .wait(
                 Wait(
-                    "the next check of pod health",
+                    "waiting for the next pod health check",
                     since: run.now,
                     deadline: nil,
                     recheckAt: [nextRecoveryCheckAt]

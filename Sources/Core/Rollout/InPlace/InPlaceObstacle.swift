@@ -30,7 +30,8 @@ package struct InPlaceObstacle: Hashable, Sendable {
             return InPlaceObstacle(Kind(rawValue: fields[1]) ?? .unknown, fields[2], path: fields[3])
         }
         return Kind.allCases.flatMap { kind in all.filter { $0.kind == kind } }.first
-            ?? (lines.contains("evenkeel-inspected") ? nil : InPlaceObstacle(.unknown, "the machine has no systemd"))
+            ?? (lines.contains("evenkeel-inspected")
+                ? nil : InPlaceObstacle(.unknown, "the check needs systemd, which this machine lacks"))
     }
 
     /// Only a reboot replaces the code of what can neither leave the node nor restart. The reason names a pod's workload,
@@ -40,7 +41,9 @@ package struct InPlaceObstacle: Hashable, Sendable {
         let reboots = pod?.isEvictable == false || [.reboot, .dependency, .process].contains(kind)
         return .init(
             reboots ? .drainAndReboot : .drain,
-            because: pod?.workload.map { "a pod of \($0) uses \(file)" } ?? text
+            because: pod?.workload.map {
+                "this node needs a drain, because a pod of \($0) uses \(file), which the update changes"
+            } ?? text
         )
     }
 
@@ -49,16 +52,16 @@ package struct InPlaceObstacle: Hashable, Sendable {
     package var text: LocalizableMessage {
         let user = name.replacing(/\.service$/, with: "")
         return switch kind {
-        case .reboot: "a reboot is required: \(name)"
+        case .reboot: "a reboot is required, because \(name)"
         case .dependency, .process, .runtime: "\(user) uses \(file)"
-        case .pod: "pod \(name) uses \(file)"
-        case .mount: "a pod mounts \(path)"
-        case .boot: "the steps rebooted the node"
-        case .restart: "the steps restarted \(user)"
-        case .routes: "the steps changed routes"
-        case .firewall: "the steps changed firewall rules"
-        case .connection: "the probe pod lost its connection during the steps"
-        case .unknown: "cannot tell whether running pods are affected: \(name)"
+        case .pod: "pod \(name) uses \(file), which the update changes"
+        case .mount: "updating without a drain would change \(path), which a running pod mounts"
+        case .boot: "the playbook rebooted the node"
+        case .restart: "the playbook restarted \(user)"
+        case .routes: "the playbook changed network routes"
+        case .firewall: "the playbook changed firewall rules"
+        case .connection: "Evenkeel's test pod lost its network connection while the playbook was running"
+        case .unknown: "Evenkeel could not check whether running pods would survive an in-place update (\(name))"
         }
     }
 }

@@ -18,9 +18,15 @@ package enum InPlaceProof {
         case refused(LocalizableMessage)
     }
 
-    package static let witnessReason: LocalizableMessage = "the first node of its kind"
-    package static let trialReason: LocalizableMessage = "the second node of its kind, which goes alone"
-    package static let trustedReason: LocalizableMessage = "no pod depends on a changed file"
+    package static let witnessReason: LocalizableMessage =
+        """
+        this is the first node of its node type, so it is used to test whether the others can be updated without a \
+        drain
+        """
+    package static let trialReason: LocalizableMessage =
+        "this is only the second node of its node type, so it is updated alone, as a trial without a drain"
+    package static let trustedReason: LocalizableMessage =
+        "no drain is needed, because no pod uses a file that the playbook changes"
 
     static func stage(of node: String, in run: RunView) -> Stage {
         let groups = run.spec.testGroups

@@ -50,14 +50,23 @@ struct ChooseMethod: NodeRule {
         if let first = trial ?? waiting.first, first != node.name { return waitForProof(by: first, node) }
         if trial != nil { return nil }
         let reason: LocalizableMessage? = InPlaceProof.workloadsOnly(on: [node.name], cluster).min().map {
-            "the node has the last healthy pod of \($0), and no node has passed in-place maintenance yet"
+            """
+            updating without a drain has not been proven on any node yet, so it is too risky for the last healthy pod \
+            of \($0)
+            """
         }
-        return choose(.drain, for: node, because: reason ?? "the node has no pods to keep running")
+        return choose(
+            .drain,
+            for: node,
+            because: reason ?? "chosen because the node has no pods to evict, so no workloads are affected"
+        )
     }
 
     private func waitForTests(_ node: NodeInWave, in run: RunView) -> Wait? {
         if let wait = node.wave.evictionPause ?? node.wave.firstPodWait { return wait }
-        if let first = PlaybookTest.nodeUnderTest(in: run) { return node.wait(for: "\(first) is being retested") }
+        if let first = PlaybookTest.nodeUnderTest(in: run) {
+            return node.wait(for: "verifying \(first) again after its uncordon")
+        }
         return node.firstLeavingPod.map { node.wait(for: "\($0.pod) is Terminating") }
     }
 
@@ -70,7 +79,9 @@ struct ChooseMethod: NodeRule {
         let shared = Set(node.pods.filter(\.isHealthy).compactMap(\.workload))
             .subtracting(InPlaceProof.workloadsOnly(on: [node.name], cluster))
         return InPlaceProof.workloadsOnly(on: atWork + earlier + [node.name], cluster).intersection(shared).min().map {
-            .wait(node.wait(for: "the other pods of \($0) are on nodes in maintenance"))
+            .wait(
+                node.wait(for: "waiting to start, because all other replicas of \($0) are on nodes under maintenance")
+            )
         }
     }
 
@@ -83,13 +94,13 @@ struct ChooseMethod: NodeRule {
 
     private func inspect(_ node: NodeInWave) -> Decision {
         .wait(
-            node.wait(for: "checking what uses the affected files"),
+            node.wait(for: "checking which processes use the affected files"),
             doing: [.inspectFileUsers(node: node.name)]
         )
     }
 
     private func waitForProof(by other: String, _ node: NodeInWave) -> Decision {
-        .wait(node.wait(for: "\(other) goes first, to test the playbook"))
+        .wait(node.wait(for: "testing the playbook on \(other) first"))
     }
 
     private func choose(

@@ -16,7 +16,10 @@ struct OrderInPlaceProof: RunRule {
             return planned.nodes.isEmpty ? nil : planned
         }
         let reason: LocalizableMessage =
-            "\(node) goes alone, to try the in-place method without risking a last healthy pod"
+            """
+            \(node) now has its own wave, so that the in-place update can be tested without risking a workload's last \
+            healthy pod
+            """
         return .record(
             run.recorded.replanEvent(reason: reason, waves: [PlannedWave(rounds: wave.rounds, nodes: [node])] + rest)
         )

@@ -6,7 +6,7 @@ struct StartWitness: NodeRule {
     func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard Self.isDue(on: node.name, in: run) else { return nil }
         let start = run.isDeletingProbePod(on: node.name) ? [] : [RunEffect.startWitness(node: node.name)]
-        return .wait(node.wait(for: "the probe pod must open a connection first"), doing: start)
+        return .wait(node.wait(for: "waiting for the probe pod to open a connection"), doing: start)
     }
 
     static func isDue(on node: String, in run: RunView) -> Bool {

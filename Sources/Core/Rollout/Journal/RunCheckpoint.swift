@@ -190,7 +190,7 @@ extension RunEvent {
     package var isAdmission: Bool { if case .waveAdmitted = self { true } else { false } }
 
     package static func restoring(_ waves: [PlannedWave]) -> RunEvent {
-        .replanned(reason: "restored the waves from the previous host", waves: waves)
+        .replanned(reason: "restored the wave order saved by the machine that previously ran Evenkeel", waves: waves)
     }
 
     fileprivate var isReplan: Bool { if case .replanned = self { true } else { false } }

@@ -12,9 +12,6 @@ package protocol RunJournal: Sendable {
     /// Records samples of the workloads' health.
     func recordSamples(_ samples: [RunHealthSample], run: String) async throws
 
-    /// Returns all runs, the newest first. Runs that were started on this computer come before runs from other
-    /// computers.
-    func runs() async throws -> [RunMetadata]
     /// Returns the events that this computer needs to resume the run, in the order in which they were written.
     func events(of run: String) async throws -> [TimestampedRunEvent]
     /// Returns all events of the run, including those from other computers that executed it earlier. The earliest
@@ -25,9 +22,6 @@ package protocol RunJournal: Sendable {
     /// Each takeover by another computer, for example after a crash, creates a new ID.
     func ownershipID(of run: String) async throws -> String?
     func samples(of run: String) async throws -> [RunHealthSample]
-    /// The run's eviction and deletion requests, oldest first. Each is recorded before it is sent. Empty if this
-    /// journal does not record them.
-    func evictionRequests(of run: String) async throws -> [EvictionRequest]
 
     /// True if the disk is almost full. The journal can still record the current steps and the end of the run, but no
     /// more.
@@ -37,7 +31,6 @@ package protocol RunJournal: Sendable {
 extension RunJournal {
     package func fullHistory(of run: String) async throws -> [TimestampedRunEvent] { try await events(of: run) }
     package func ownershipID(of run: String) async throws -> String? { nil }
-    package func evictionRequests(of run: String) async throws -> [EvictionRequest] { [] }
     package var isLowOnSpace: Bool { get async { false } }
 }
 

@@ -35,11 +35,11 @@ package struct UploadedFileTracker: Sendable {
         let late = completedUploadSteps.filter { !$0.value.isEmpty }.keys.sorted().joined(separator: ", ")
         let rest =
             late.isEmpty
-            ? "the remaining nodes get the new version"
-            : "nodes get the new version unless their upload already finished, as on \(late); copy the file to those "
-                + "nodes manually and resume, or end this run with `\(abort)` and plan again"
+            ? "the remaining nodes will get the new version"
+            : "the remaining nodes will get the new version, but \(late) received the old one. Copy the new version "
+                + "there and resume, or run `\(abort)` and plan again"
         return files.keys.sorted().filter { digests[$0] != nil && digests[$0] != files[$0] }.map {
-            "\($0) has changed since this run uploaded it to other nodes: \(rest)"
+            "\($0) changed during the run; \(rest)"
         }
     }
 

@@ -79,6 +79,6 @@ struct InstallKernelsAhead: BackgroundRule {
 struct WaitForKernelAhead: NodeRule {
     func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         AheadInstallations.isInstalling(on: node.name, in: run)
-            ? .wait(node.wait(for: "its kernel is being installed")) : nil
+            ? .wait(node.wait(for: "installing the new kernel")) : nil
     }
 }

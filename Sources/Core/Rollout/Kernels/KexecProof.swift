@@ -84,7 +84,7 @@ struct WaitForDefaultKernels: RunRule {
         guard run.session.inFlight.contains(where: { if case .changeDefaultKernel = $0 { true } else { false } }) else {
             return nil
         }
-        let reason: LocalizableMessage = "the new kernel must become the default"
+        let reason: LocalizableMessage = "waiting for the new kernel to become the default"
         return .wait(Wait(reason, since: run.startOfWait(for: reason), deadline: nil))
     }
 }

@@ -84,7 +84,7 @@ extension RecordedRun {
             progress.stepBegan = !before.isUntouched
         }
         if node == spec.leader, !code.isPermanent {
-            stopReason = stopReason ?? "\(node), which must finish before the other nodes, \(reason)"
+            stopReason = stopReason ?? "\(node) must finish before the other nodes can start, but it \(reason)"
         }
     }
 }

@@ -14,9 +14,9 @@ extension RecordedRun {
 
     /// Returns why a user cannot have the node's steps undone. Nil if that is possible.
     package func reasonNotToUndo(_ node: String) -> LocalizableMessage? {
-        guard let progress = nodes[node] else { return "it is not part of this run" }
-        guard progress.phase == .failed else { return "it has not failed" }
-        if progress.isUntouched, !progress.needsUncordon { return "it has no steps left to undo" }
+        guard let progress = nodes[node] else { return "the node is not part of this run" }
+        guard progress.phase == .failed else { return "the node has not failed" }
+        if progress.isUntouched, !progress.needsUncordon { return "the node has no playbook steps left to undo" }
         return stepWithoutUndo(on: node)
     }
 
@@ -36,8 +36,8 @@ extension RecordedRun {
         guard let step = progress.stepsToUndo.last(where: { !undoable.contains($0) && $0 < steps.count }) else {
             return nil
         }
-        let state: LocalizableMessage = step == progress.stepsDone ? "may be partly done" : "is done"
-        return "step \(step + 1) of \(steps.count), \u{201C}\(steps[step])\u{201D}, \(state) and has no undo"
+        let state: LocalizableMessage = step == progress.stepsDone ? "may have partly run" : "has already run"
+        return "step \(step + 1) of \(steps.count), \u{201C}\(steps[step])\u{201D}, \(state) and has no undo script"
     }
 
     /// True if the node's steps are undone after a failure. With an update that cannot go back, only a user decides that.
@@ -66,7 +66,7 @@ extension RecordedRun {
     }
 
     mutating func beginUndo(of node: String, at instant: Instant) {
-        (nodeToUndo, stopReason) = (node, "the undo of \(node) has finished")
+        (nodeToUndo, stopReason) = (node, "the rollback of \(node) has finished")
         (stopsOnRequest, stopsAfterCurrentStep, isAborting, conclusion) = (false, false, false, nil)
         areTaintsConfirmed = taintedNodes.isEmpty
         guard var failure = nodes[node]?.failure else { return }

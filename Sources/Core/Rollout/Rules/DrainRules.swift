@@ -21,7 +21,11 @@ struct CopyNodeMetadata: NodeRule {
         guard let replacement = run.spec.replacementNode, !node.progress.isMetadataCopied else { return nil }
         let copy = RunEffect.copyNodeMetadata(node: node.name, replacementNode: replacement)
         return .wait(
-            DrainWaits.drainWait(of: node, for: "\(replacement) must get its labels first", in: run),
+            DrainWaits.drainWait(
+                of: node,
+                for: "waiting for the node's labels to be copied to \(replacement)",
+                in: run
+            ),
             doing: [copy]
         )
     }
@@ -49,7 +53,7 @@ struct CordonNode: NodeRule {
 struct WaitForCordonsOfWave: NodeRule {
     func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard let other = node.wave.uncordonedNode, node.progress.isUntouched else { return nil }
-        return .wait(DrainWaits.drainWait(of: node, for: "\(other) must be cordoned first", in: run))
+        return .wait(DrainWaits.drainWait(of: node, for: "waiting for \(other) to be cordoned", in: run))
     }
 }
 
@@ -58,7 +62,7 @@ struct EvacuateDeadNode: NodeRule {
         guard let cluster = run.cluster, DeadNodes.isDead(node.name, node.progress, cluster) else { return nil }
         let wait = DrainWaits.drainWait(
             of: node,
-            for: "draining its last pods",
+            for: "evicting the remaining pods",
             onTimeout: node.remainingPodsText,
             in: run
         )
@@ -83,7 +87,8 @@ struct KeepPodsForFirstNode: NodeRule {
     func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard !node.isEmpty, run.session.firstNode.nodesKeepingPods.contains(node.name) else { return nil }
         var wait =
-            run.session.firstNode.waitForFirstNode(in: run) ?? node.wait(for: "the first node must accept pods again")
+            run.session.firstNode.waitForFirstNode(in: run)
+            ?? node.wait(for: "waiting to evict pods until the node that went first in this run accepts pods again")
         wait.recheckAt = [
             run.session.firstNode.firstDrainDeadline(in: run)
                 ?? run.cluster.flatMap { run.session.cordons.reopeningDeadline($0, in: run) }
@@ -138,7 +143,7 @@ struct WaitForBudgetsOfStayingPods: NodeRule {
         }
         var wait = DrainWaits.drainWait(
             of: node,
-            for: "\(first.id) was recreated, and is not yet confirmed safe to stop with the node",
+            for: "\(first.id) was recreated on the node; checking whether it can safely go down with the node",
             in: run
         )
         wait.recheckAt = [EvictionLimits.jobDeadline(for: node.progress, in: run)].compactMap(\.self)
@@ -155,7 +160,7 @@ struct WaitForSuccessors: NodeRule {
         let (reason, limit) = (StuckPods.text(missing, in: run), DurationFormatter.text(run.spec.timeouts.drain))
         let deadline = node.failure(
             at: DrainWaits.drainDeadline(node.progress, in: run),
-            "drained, but after \(limit), \(reason)"
+            "all pods were evicted, but the wait for workloads to recover timed out after \(limit); \(reason)"
         )
         return .wait(Wait(reason, since: node.progress.phaseStartedAt, deadline: deadline))
     }
@@ -168,7 +173,7 @@ struct WaitForVolumes: NodeRule {
         var wait = node.wait(for: "\(count, "volume") still attached")
         wait.deadline = node.failure(
             at: DrainWaits.drainDeadline(node.progress, in: run),
-            "drained, but \(count) of its volumes are still attached after \(limit)"
+            "all pods were evicted, but the node still has attached volumes (\(count) remaining) after \(limit)"
         )
         return .wait(wait)
     }
@@ -197,7 +202,7 @@ enum DrainWaits {
         wait.since = run.nodes[node.name]?.phaseStartedAt ?? wait.since
         wait.deadline = node.failure(
             at: end,
-            "not drained within \(DurationFormatter.text(limit)): \(onTimeout ?? reason)"
+            "the drain timed out after \(DurationFormatter.text(limit)); \(onTimeout ?? reason)"
         )
         guard let podLimit = run.spec.timeouts.pod, let (pod, since) = node.firstLeavingPod else { return wait }
         let podEnd = run.deadline(for: podLimit, since: since)

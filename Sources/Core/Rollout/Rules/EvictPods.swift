@@ -36,7 +36,12 @@ struct EvictPods: NodeRule {
             request?.reason ?? service ?? limit ?? loss ?? volumes
             ?? node.podsToLeave.first.map { "\($0.id) is Terminating" }
         let cause = service ?? loss ?? operatorText(among: running, cluster) ?? node.remainingPodsText
-        var wait = DrainWaits.drainWait(of: node, for: reason ?? "draining its last pods", onTimeout: cause, in: run)
+        var wait = DrainWaits.drainWait(
+            of: node,
+            for: reason ?? "evicting the remaining pods",
+            onTimeout: cause,
+            in: run
+        )
         wait.since = request?.since ?? wait.since
         if progress.leaving.isEmpty, let missing = failingWorkload(among: running, cluster, in: run) {
             let limit = DurationFormatter.text(run.spec.timeouts.drain)
@@ -71,7 +76,7 @@ struct EvictPods: NodeRule {
     private func volumesInUse(on node: NodeInWave, _ cluster: WatchedClusterCache) -> LocalizableMessage? {
         guard node.podsToLeave.contains(where: { $0.drainBehavior == .leavesWithNode }) else { return nil }
         if let user = node.podsToLeave.first(where: { !$0.claims.isEmpty && $0.drainBehavior != .leavesWithNode }) {
-            return user.terminating ? "\(user.id) is Terminating" : "\(user.id) must be evicted"
+            return user.terminating ? "\(user.id) is Terminating" : "waiting to evict \(user.id)"
         }
         return node.volumesToDetach(cluster).map { "\($0, "volume") still attached" }
     }
@@ -83,7 +88,7 @@ struct EvictPods: NodeRule {
             node.progress.refusedSince[pod.uid].map { (pod: pod, since: $0) }
         }
         return refused.min { $0.since < $1.since }.map { pod, since in
-            ("\(pod.id): \(node.progress.refusalMessages[pod.uid] ?? "its eviction was refused")", since)
+            ("\(pod.id): \(node.progress.refusalMessages[pod.uid] ?? "eviction was refused")", since)
         }
     }
 
@@ -128,7 +133,11 @@ struct EvictPods: NodeRule {
         if !allowed.isEmpty { return takeEvictionSlots(for: allowed, on: node, in: run) }
         let reason =
             isKept(first)
-            ? wave.firstPodWait?.reason ?? "\(first.id) is not evicted until a pod has started on a maintained node"
+            ? wave.firstPodWait?.reason
+                ?? """
+                waiting to evict \(first.id) until a node that has finished maintenance shows that it can start \
+                pods
+                """
             : budgetText(of: first, cluster)
         guard progress.leaving.isEmpty, run.session.inFlight.effects(on: node.name).isEmpty else { return ([], reason) }
         // Continue only if PDBs block every pod, even the pods that were skipped above. The check reserves evictions in
@@ -154,7 +163,7 @@ struct EvictPods: NodeRule {
         let hasNoSlot =
             slots == 0 && requests.count == pods.count && !run.isServerSlow && run.spec.maxConcurrentEvictions != nil
         let reason: LocalizableMessage? = pods.first.map {
-            hasNoSlot ? "\($0.id): podsAtOnce allows no more evictions right now" : "\($0.id) must be evicted"
+            hasNoSlot ? "eviction of \($0.id) is deferred by the podsAtOnce limit" : "waiting to evict \($0.id)"
         }
         return (Array(requests.prefix(slots)), reason)
     }
@@ -195,8 +204,12 @@ struct EvictPods: NodeRule {
                 guard let name = budget.managingOperator?.name, cluster.count(under: budget).allowed(by: budget) == 0
                 else { continue }
                 let text: LocalizableMessage =
-                    "\(pod.id) is still on the node, because \(name) has not released the pod from PDB \(budget.id)"
-                return pod.isPrimary ? "\(text); another pod must take over, for example via `switchOver`" : text
+                    "\(pod.id) is still on the node, because \(name) has not yet relaxed PDB \(budget.id)"
+                return pod.isPrimary
+                    ? """
+                    \(text). Promote another replica to primary, or set `switchOver` in the config file to do so \
+                    automatically
+                    """ : text
             }
         }
         return nil
@@ -204,22 +217,27 @@ struct EvictPods: NodeRule {
 
     private func jobText(among pods: [Pod], _ progress: NodeProgress, in run: RunView) -> LocalizableMessage? {
         guard let pod = pods.first(where: { EvictionLimits.isAwaitedJob($0, progress, in: run) }) else { return nil }
-        if pod.owner == nil { return "\(pod.id) has no controller, and must finish on its own" }
+        if pod.owner == nil { return "\(pod.id) has no controller, so the drain is waiting for the pod to finish" }
         guard let end = EvictionLimits.jobDeadline(for: progress, in: run) else {
-            return "\(pod.id) belongs to a Job, which is never evicted"
+            return "waiting for Job pod \(pod.id) to finish, because the jobs policy forbids evicting it"
         }
-        return "\(pod.id) belongs to a Job, which may run for another \(DurationFormatter.text(end.since(run.now)))"
+        return """
+            \(pod.id) belongs to a Job; waiting up to \(DurationFormatter.text(end.since(run.now))) more for it to \
+            finish
+            """
     }
 
     private func budgetText(of pod: Pod, _ cluster: WatchedClusterCache) -> LocalizableMessage? {
         if let members = pod.workload.flatMap({ cluster.snapshot.dataSystems[$0] }),
             cluster.budgets(of: pod).allSatisfy({ cluster.count(under: $0).allowed(by: $0) > 0 })
         {
-            return "\(pod.id): too few pods of \(Cluster.name(ofGroup: members)) are healthy"
+            return """
+                \(pod.id) cannot be evicted yet, because too few pods of \(Cluster.name(ofGroup: members)) are healthy
+                """
         }
         if let budget = cluster.budgets(of: pod).first, cluster.count(under: budget).allowed(by: budget) <= 0 {
-            return "\(pod.id): PDB \(budget.id) currently allows no disruptions"
+            return "\(pod.id) cannot be evicted yet, because PDB \(budget.id) allows no disruptions"
         }
-        return pod.workload.map { "\(pod.id): too few pods of \($0) are healthy" }
+        return pod.workload.map { "\(pod.id) cannot be evicted yet, because too few pods of \($0) are healthy" }
     }
 }

@@ -88,7 +88,7 @@ package struct PermissionRequest: Sendable {
             return []
         }
         guard hasTimedOut(attempt, in: run), attempt.kind != .noData else { return nil }
-        return [run.failure(on: name, "its next step would be unsafe: \(attempt.reason)")]
+        return [run.failure(on: name, "the next playbook step is not safe to run: \(attempt.reason)")]
     }
 
     /// True if the API has stayed away for so long that the whole run has to halt.

@@ -41,12 +41,15 @@ struct RequireOwnCordon: PermissionRule {
         case .alreadyOurs, .gone: return nil
         case .cordonedByOther(let owner):
             let reason: LocalizableMessage =
-                "has since been uncordoned, and is now cordoned by \(NodeSkipReason.name(ofOwner: owner))"
+                """
+                the node was uncordoned during maintenance and is now cordoned by \
+                \(NodeSkipReason.name(ofOwner: owner))
+                """
             return .refuse([.nodeFailed(node: name, phase: .inMaintenance, reason: reason)])
         case .cordoned:
             return .refuse(
                 [.foundUncordoned(node: name), .cordoned(node: name)],
-                notice: "\(name) was uncordoned before its maintenance finished; draining the node again first"
+                notice: "\(name) was uncordoned before its maintenance finished; draining it again before the next step"
             )
         }
     }
@@ -62,7 +65,10 @@ struct RequireEmptyNode: PermissionRule {
         return .refuse(
             [.cordoned(node: node.name)],
             notice:
-                "\(node.name): \(pods.counted("pod")) landed on the node after the drain; draining the node again first"
+                """
+                \(node.name): found \(pods.counted("pod")) on the node after the drain; draining again before the next \
+                step
+                """
         )
     }
 }
@@ -89,7 +95,12 @@ struct ConfirmLeaseAgain: PermissionRule {
     func decide(on request: PermissionRequest, in run: RunView) -> PermissionRequest.Decision? {
         guard let lease = request.lastLease else { return .ask(.confirmLease) }
         guard case .renewedLate = lease else { return lease.failure.map { .delay($0) } }
-        return .delay(FailedAttempt(.pending, "the Lease expired during the pre-step checks; repeating them"))
+        return .delay(
+            FailedAttempt(
+                .pending,
+                "the run's cluster lock expired during the safety checks, so they are being repeated"
+            )
+        )
     }
 }
 
@@ -105,9 +116,13 @@ extension PermissionRequest.LeaseConfirmation {
         switch self {
         case .current, .renewedLate: nil
         case .tooSlow(let timeout):
-            FailedAttempt(.noData, "the cluster API is too slow to renew the Lease", timeout: timeout)
+            FailedAttempt(
+                .noData,
+                "the API server is responding too slowly for the run to renew its Lease",
+                timeout: timeout
+            )
         case .unreachable(let error, let timeout):
-            FailedAttempt(.noData, "the cluster API does not respond: \(error)", timeout: timeout)
+            FailedAttempt(.noData, "the cluster API is not responding (\(error))", timeout: timeout)
         }
     }
 }

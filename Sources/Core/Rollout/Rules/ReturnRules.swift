@@ -52,7 +52,7 @@ struct ReturnNode: NodeRule {
     func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         if run.spec.returnsNodes { return .wait(node.wait(for: "uncordoning"), doing: [.uncordon(node: node.name)]) }
         guard run.spec.deletesNodes else { return .record(.retired(node: node.name)) }
-        return .wait(node.wait(for: "deleting its Node object"), doing: [.deleteNode(node: node.name)])
+        return .wait(node.wait(for: "deleting the Node object"), doing: [.deleteNode(node: node.name)])
     }
 }
 
@@ -61,7 +61,7 @@ struct WaitForWorkloads: NodeRule {
     func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard node.progress.phase == .returned, node.wave.mode == .normal, let cluster = run.cluster else { return nil }
         if let since = run.comparison.returnedNodes.notReadySince[node.name] {
-            return .wait(Wait("NotReady again", since: since, deadline: nil))
+            return .wait(Wait("the node is NotReady again", since: since, deadline: nil))
         }
         let missing = run.session.recovery.workloadsToRecover[node.name, default: []].compactMap {
             run.shortfall(of: $0, in: cluster, nodesAreOut: !run.spec.returnsNodes)

@@ -51,8 +51,8 @@ struct HaltForFailedNodes: RunRule {
         guard let (node, progress) = failed.min(by: { $0.key < $1.key }), needsPerson else { return nil }
         let reason: LocalizableMessage = "\(node): \(progress.failure?.reason ?? progress.remark ?? "failed")"
         if run.nodes.count == 1 { return .record(.halted(reason: reason)) }
-        let others: LocalizableMessage = failed.count > 1 ? ", and \(failed.count - 1) more nodes failed" : ""
-        return .record(.halted(reason: "all other nodes are done, but \(reason)\(others)"))
+        let others: LocalizableMessage = failed.count > 1 ? "; \(failed.count - 1) of the other nodes also failed" : ""
+        return .record(.halted(reason: "no nodes are left to start, but a problem remains on \(reason)\(others)"))
     }
 }
 
@@ -76,7 +76,7 @@ struct PrepareNodes: RunRule {
             Self.maxConcurrentNodes - busy
         )
         let others: LocalizableMessage = waiting.count > 1 ? " and \(waiting.count - 1, "other node")" : ""
-        let reason: LocalizableMessage = "\(first)\(others): the playbook's preparation must finish"
+        let reason: LocalizableMessage = "\(first)\(others): waiting for the playbook's prepare steps"
         let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
         return Decision.wait(wait).beside(WaveWork.continueStartedNodes(of: wave, cluster, in: &run))
             .adding(next.map { .prepare(node: $0) }).beside(baseline(before: wave, cluster, in: &run))
@@ -111,7 +111,7 @@ struct HaltAfterLastWave: RunRule {
         guard let last = run.spec.lastWave, let wave = run.currentWave, wave.number > last, run.cluster != nil,
             !run.recorded.isAdmitted, !run.recorded.hasBegun(wave)
         else { return nil }
-        let end: LocalizableMessage = "wave \(last) is done, and the run was set to stop there"
+        let end: LocalizableMessage = "wave \(last) is done; stopping as requested"
         guard let failed = run.nodes.filter({ $0.value.phase == .failed }).min(by: { $0.key < $1.key }) else {
             return .record(.halted(reason: end, code: .lastWave))
         }

@@ -35,7 +35,11 @@ struct WaitForWindow: StartRule {
     func decide(before work: UpcomingWork, in run: inout RunView) -> Decision? {
         run.session.waveStart.awaitWindow(at: nil)
         if run.spec.onlyFinishesStartedNodes {
-            return WindowWaits.haltUntilWindow(work.nodes, "\(work.title) will not start now", in: run)
+            return WindowWaits.haltUntilWindow(
+                work.nodes,
+                "\(work.title) will not start now, because the run was resumed only to finish the nodes that were already out of service",
+                in: run
+            )
         }
         guard let start = WindowWaits.nextWindowStart(for: work.duration, in: run) else {
             if WindowWaits.nextWindowStart(for: .seconds(1), in: run) == nil {
@@ -52,7 +56,7 @@ struct WaitForWindow: StartRule {
         var reason: LocalizableMessage =
             "\(work.title) is waiting for the maintenance window that opens at \(run.spec.windows.text(start))"
         if let freeze = run.spec.windows.freeze(between: run.now, and: start) {
-            reason = "\(reason), after a freeze: \(freeze.reason)"
+            reason = "\(reason), after a maintenance freeze (\(freeze.reason))"
         }
         return run.spec.isUnattended
             ? WindowWaits.haltUntilWindow(work.nodes, reason, in: run)
@@ -118,7 +122,7 @@ struct WaitForStartGates: StartRule {
             run.nodes[node].map { $0.isCordoned && ($0.isDrained || !$0.isUntouched) } == true && !run.isFinished(node)
         }
         guard let node = inMaintenance, !run.spec.gates.waves.isEmpty else { return gates }
-        let reason: LocalizableMessage = "\(node) must return to service before the gates are checked"
+        let reason: LocalizableMessage = "waiting for \(node) to return to service before checking the gates"
         return .wait(Wait(reason, since: run.startOfWait(for: reason), deadline: nil))
     }
 }

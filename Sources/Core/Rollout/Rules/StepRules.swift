@@ -51,7 +51,7 @@ struct WaitForMaintenanceSlot: NodeRule {
         guard node.isBeforePlaybook(in: run) else { return nil }
         let slots = node.wave.maintenanceSlots ?? run.cluster.map { WaveWork.freeMaintenanceSlots($0, in: run) } ?? 0
         node.wave.maintenanceSlots = max(0, slots - 1)
-        return slots > 0 ? nil : .wait(node.wait(for: "another node must return to service first"))
+        return slots > 0 ? nil : .wait(node.wait(for: "waiting for another node to return to service"))
     }
 }
 

@@ -21,7 +21,8 @@ struct TestOnWorkerFirst: RunRule {
         guard let index = waves.firstIndex(where: { $0.nodes.contains(where: mayGoFirst) }),
             let worker = waves[index].nodes.first(where: mayGoFirst)
         else { return nil }
-        let reason: LocalizableMessage = "no worker has tested the playbook, so \(worker) must go before \(server)"
+        let reason: LocalizableMessage =
+            "\(worker) now comes before \(server), so that the playbook is tested on a worker first"
         guard run.recorded.replanCount < Self.maxReplans else {
             return .record(.halted(reason: reason, code: .notProven))
         }

@@ -35,7 +35,7 @@ struct RecordExcuses: BackgroundRule {
         var excuses = Dictionary(uniqueKeysWithValues: FailingPods.podExcuses(in: run).map { ("\($0.key)", $0.value) })
         for failure in run.comparison.services.failures {
             excuses[failure.observation.name] = failure.excuse.map {
-                "\(failure.observation.title) is failing, but \($0)"
+                "\(failure.observation.title) is failing, possibly because \($0)"
             }
         }
         let new = excuses.filter { !run.comparison.excused.contains($0.key) }.values.sorted()
@@ -48,7 +48,12 @@ struct RecordExcuses: BackgroundRule {
 struct WaitForStartingPods: BackgroundRule {
     func decide(in run: inout RunView) -> Decision {
         let availability = run.nextAvailability.map {
-            Wait("a pod must stay Ready for its minReadySeconds", since: run.now, deadline: nil, recheckAt: [$0])
+            Wait(
+                "waiting for a pod to stay Ready for its minReadySeconds",
+                since: run.now,
+                deadline: nil,
+                recheckAt: [$0]
+            )
         }
         return Decision(otherWaits: FailingPods.waitsForStartingPods(in: run) + [availability].compactMap(\.self))
     }
@@ -105,7 +110,7 @@ struct WatchServices: BackgroundRule {
             run.nodes[$0]?.lastStepEnd ?? run.now < run.nodes[$1]?.lastStepEnd ?? run.now
         }
         if let node = failure.observation.node ?? latest {
-            return .nodeFailed(node: node, phase: .verifying, reason: "was uncordoned, but \(failure.text)")
+            return .nodeFailed(node: node, phase: .verifying, reason: "after the uncordon, \(failure.text)")
         }
         // No node is a suspect, so the service gets as much time to recover as a workload does.
         let isOverdue = answeredAt >= run.deadline(for: run.spec.timeouts.recover, since: failure.unexcusedSince)

@@ -52,7 +52,7 @@ package struct RunView: Sendable {
 
     package var serverSlowSince: Instant? { session.watchGaps.slowSince(at: now) }
     package static let slowServerReason: LocalizableMessage =
-        "the API server is slow, so fewer pods move at once and timeouts are extended"
+        "the API server is slow, so evictions are throttled and timeouts are extended"
 
     package var isServerSlow: Bool { serverSlowSince != nil }
 

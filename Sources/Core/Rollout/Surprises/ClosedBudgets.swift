@@ -19,7 +19,7 @@ struct ClosedBudgets: Sendable {
         for (failed, budget) in failedDrains {
             let next = nodes.first { cluster.pods(on: $0).contains { $0.isEvictable && budget.selects($0) } }
             if let next {
-                return "PDB \(budget.id) blocked the drain of \(failed), and also covers pods on \(next)"
+                return "PDB \(budget.id) blocked the drain of \(failed) and is likely to block the drain of \(next) too"
             }
         }
         return nil

@@ -61,11 +61,11 @@ struct LostAPI: Sendable {
                 .nodeFailed(
                     node: node,
                     phase: phase,
-                    reason: "the API server has been unreachable for \(time) after this node's step"
+                    reason: "the API server has been unreachable for \(time) since a playbook step ran on this node"
                 )
             )
         }
-        let reason: LocalizableMessage = "the API server has been unreachable since the step on \(node)"
+        let reason: LocalizableMessage = "the API server has been unreachable since a playbook step ran on \(node)"
         return .wait(Wait(reason, since: since, deadline: nil, recheckAt: [reportAt] + [end].compactMap(\.self)))
     }
 

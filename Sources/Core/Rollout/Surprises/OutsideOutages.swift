@@ -15,7 +15,7 @@ struct OutsideOutages: Sendable {
         var isShared = false
 
         var text: LocalizableMessage {
-            "\(node) became NotReady while \(LocalizableMessage.list(nodesOut)) was in maintenance"
+            "\(node) became NotReady during maintenance of \(LocalizableMessage.list(nodesOut))"
         }
     }
 
@@ -55,7 +55,8 @@ struct OutsideOutages: Sendable {
     func wait(in run: RunView) -> Wait? {
         guard pattern != nil || !outages.isEmpty, run.hasNodesBeforeSteps else { return nil }
         if let pattern {
-            let reason: LocalizableMessage = "other nodes go down along with those in maintenance: \(pattern)"
+            let reason: LocalizableMessage =
+                "nodes that were not in maintenance became NotReady in two consecutive waves: \(pattern)"
             return Wait(
                 reason,
                 since: run.now,
@@ -63,7 +64,7 @@ struct OutsideOutages: Sendable {
             )
         }
         return outages.values.min { ($0.since, $0.node) < ($1.since, $1.node) }.map { outage in
-            let stop = RunEvent.drifted(reason: "\(outage.text): fix or cordon it")
+            let stop = RunEvent.drifted(reason: "\(outage.text); fix or cordon the NotReady node")
             let end = run.deadline(for: run.spec.timeouts.nodeReady, since: outage.since)
             return Wait(outage.text, since: outage.since, deadline: Wait.Deadline(end, then: stop))
         }

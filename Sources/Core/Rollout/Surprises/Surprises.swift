@@ -23,7 +23,7 @@ struct WaitForSurprises: StartRule {
         }
         guard let member = run.session.surprises.members.missingMember(in: cluster) else { return nil }
         run.session.waveStart.resetTimeout()
-        let reason: LocalizableMessage = "\(member) was replaced, and is not Ready"
+        let reason: LocalizableMessage = "\(member) was replaced, and the new pod is not Ready"
         let since = run.startOfWait(for: reason)
         let stop = RunEvent.drifted(reason: "\(reason); check that the replacement works before you resume")
         let deadline = Wait.Deadline(run.deadline(for: run.spec.timeouts.recover, since: since), then: stop)

@@ -81,14 +81,14 @@ package struct RunProcessLog: Sendable {
     /// The one rule for why a run has stopped. A failure wins, whether it came before or after a request to stop.
     func stop(of run: RecordedRun) -> (cause: RunStopCause, reason: LocalizableMessage) {
         let ending = ending(of: run)
-        if run.isAborting { return (.person, "a user started to abort it") }
+        if run.isAborting { return (.person, "an abort was requested") }
         if let failure = Self.failure(ending, run) { return (.failure, failure) }
-        if let user = stopRequesters(of: run).first { return (.person, "it was paused by \(user)") }
-        if ending.isInterrupted, ending.requests.isEmpty { return (.person, "it was paused") }
+        if let user = stopRequesters(of: run).first { return (.person, "the run was paused by \(user)") }
+        if ending.isInterrupted, ending.requests.isEmpty { return (.person, "the run was paused") }
         if let halt = ending.halt, halt.code == .lastWave { return (.person, halt.reason) }
         if let halt = ending.halt, halt.code == .clusterUnreachable { return (.crash, halt.reason) }
-        if !ending.requests.isEmpty { return (.service, "its service was stopped") }
-        return ending.halt.map { (.window, $0.reason) } ?? (.crash, "its process exited unexpectedly")
+        if !ending.requests.isEmpty { return (.service, "the service executing the run was stopped") }
+        return ending.halt.map { (.window, $0.reason) } ?? (.crash, "the run's process exited unexpectedly")
     }
 
     private static func failure(_ ending: Ending, _ run: RecordedRun) -> LocalizableMessage? {

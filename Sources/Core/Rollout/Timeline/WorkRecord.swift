@@ -39,7 +39,8 @@ package struct WorkRecord: Sendable {
             if report.isUndone == true { incidents.append("changes were undone") }
             failure = nil
         case .undone(_, _, let report): if report.outcome != .failed { incidents.append("changes were undone") }
-        case .machineReset: incidents.append("resetCommand ran because it did not respond after its reboot")
+        case .machineReset:
+            incidents.append("resetCommand was run, because the machine did not come back after its reboot")
         case .afterReturnFinished(_, let report, _) where report.outcome == .failed:
             incidents.append(report.commandFailureMessage)
         case .findingWaived(_, let code, let waiver): incidents.append(Self.incident(waiving: code, by: waiver))

@@ -81,7 +81,12 @@ package struct BaselineDraft: Sendable {
             guard case .failed(let reason) = result.start, result.mightGetPods else { continue }
             let name = result.node.name
             return (
-                .drifted(reason: "\(name) would receive pods, but cannot start one: \(reason); fix or cordon the node"),
+                .drifted(
+                    reason: """
+                        \(name) would receive evicted pods, but cannot start a probe pod (\(reason)); fix or cordon the \
+                        node
+                        """
+                ),
                 gaps
             )
         }
@@ -116,7 +121,8 @@ package struct BaselineDraft: Sendable {
             return [
                 CheckGap(
                     .connectionsToPods,
-                    because: obstacle ?? "no node can test the connections over SSH with perl, python3 or curl"
+                    because: obstacle
+                        ?? "this check needs perl, python3 or curl, and no node has any of them"
                 )
             ]
         }
@@ -126,7 +132,10 @@ package struct BaselineDraft: Sendable {
         return [
             CheckGap(
                 .connectionsToPods,
-                because: "the connections could not be established before maintenance for \(names)"
+                because: """
+                    connectivity could not be measured for \(names) before maintenance, so there is nothing to \
+                    compare with
+                    """
             )
         ]
     }

@@ -13,7 +13,7 @@ package struct PathComparison: Sendable {
 
 /// Tells which connections a node must have after its steps, and judges their tests.
 package enum ConnectionVerdict {
-    package static let untried = FailedAttempt(.noData, "its connections could not be tested")
+    package static let untried = FailedAttempt(.noData, "the node's connectivity could not be tested")
     package static func withoutWaived(_ paths: [NetworkPath], _ waivers: MachineWaivers) -> [NetworkPath] {
         paths.filter { waivers.waiver(of: $0.code, on: nil) == nil }
     }
@@ -32,8 +32,11 @@ package enum ConnectionVerdict {
             let list: LocalizableMessage = texts.count > 3 ? "\(shown); and \(texts.count - 3) more" : shown
             let reason: LocalizableMessage =
                 first.path.test.kind == .podEnvironment
-                ? "its pod environment degraded after maintenance: \(list) (\(first.path.code))"
-                : "a connection that worked before maintenance now fails: \(list) (\(first.path.code))"
+                ? """
+                \(list); Evenkeel's test pod did not have this problem before maintenance (check ID: \
+                \(first.path.code))
+                """
+                : "\(list); the check `\(first.path.code)` passed before maintenance"
             throw FailedAttempt(.loss, reason)
         }
         guard comparison.unanswered.isEmpty else { throw untried }
@@ -46,7 +49,7 @@ package enum ConnectionVerdict {
     /// stops the run: without these tests, nothing would show what the steps break.
     package static func event(afterErrorsOn node: String, in run: RunView) throws(FailedAttempt) -> RunEvent {
         guard run.attempts(of: .tryConnections(node: node))?.isLast == true else { throw untried }
-        return .drifted(reason: "the connectivity checks on \(node) could not complete: use `--debug` to see why")
+        return .drifted(reason: "the connectivity checks on \(node) did not complete; use `--debug` to see why")
     }
 
     /// Returns the kinds of connections that the probe pod does not have before the node's steps.
@@ -56,13 +59,17 @@ package enum ConnectionVerdict {
         hasPeers: Bool,
         _ waivers: MachineWaivers
     ) -> [CheckGap] {
-        let reason: LocalizableMessage = "the connections could not be established before maintenance for \(node)"
+        let reason: LocalizableMessage =
+            "connectivity could not be measured for \(node) before maintenance, so there is nothing to compare with"
         var gaps: [CheckGap] = []
         if !paths.contains(where: { $0.check == .kubeletRequests }),
             waivers.waiver(of: "connection/kubelet", on: nil) == nil
         {
             let reason: LocalizableMessage =
-                "these requests fail for the probe pod, or require the current docs/rbac.yaml"
+                """
+                they did not work before maintenance either; make sure that Evenkeel has the permissions in \
+                docs/rbac.yaml
+                """
             gaps.append(CheckGap(.kubeletRequests, on: node, because: reason))
         }
         if hasPeers, !paths.contains(where: { $0.check == .connectionsToPods }) {

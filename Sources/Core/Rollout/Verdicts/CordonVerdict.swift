@@ -35,11 +35,17 @@ package enum CordonVerdict {
         case .answered(.uncordoned): return [.uncordoned(node: node)]
         case .answered(.nothingToDo): return [.foundUncordoned(node: node), .uncordoned(node: node)]
         case .answered(.cordonedByOther(let owner)) where run.acceptsCordon(of: node, by: owner):
-            return [.leftCordoned(node: node, reason: "as before, by \(NodeSkipReason.name(ofOwner: owner))")]
+            return [
+                .leftCordoned(
+                    node: node,
+                    reason: "\(NodeSkipReason.name(ofOwner: owner)) had cordoned the node before this run"
+                )
+            ]
         case .answered(.cordonedByOther(let owner)) where !run.isAborting && run.nodes[node]?.isSafeToUncordon == true:
             return [.skipped(node: node, because: .cordoned(by: owner))]
         case .answered(.cordonedByOther(let owner)):
-            reason = "is now cordoned by \(NodeSkipReason.name(ofOwner: owner)) and is left as is"
+            reason =
+                "\(NodeSkipReason.name(ofOwner: owner)) took over the cordon during the run"
         case .denied(let message): reason = "uncordon was denied: \(message)"
         }
         if run.isAborting { return [.leftCordoned(node: node, reason: reason)] }

@@ -14,7 +14,7 @@ package enum DataOwnerVerdict {
     }
 
     package static let fix: LocalizableMessage =
-        "wait, and raise timeouts.recover if recovery needs more time; if this state is now normal, abort and plan again"
+        "raise timeouts.recover to wait longer, or abort and plan again if you changed the cluster on purpose"
 
     /// Returns why the owner's pods must stay where they are. Nil if nothing speaks against their eviction.
     ///
@@ -25,13 +25,13 @@ package enum DataOwnerVerdict {
         leaving nodes: Set<String>,
         in run: RunView
     ) -> LocalizableMessage? {
-        if case .unreadable(let error) = health { return "cannot read the health of \(owner) right now: \(error)" }
-        if health.cells.isEmpty, !owner.name.isEmpty { return "can no longer read the health of \(owner)" }
+        if case .unreadable(let error) = health { return "the health query for \(owner) failed (\(error))" }
+        if health.cells.isEmpty, !owner.name.isEmpty { return "Evenkeel can no longer read the health of \(owner)" }
         // The copies on a dead node are lost already, and its removal is the repair.
         let losesCopies = !run.spec.returnsNodes && nodes.contains { run.cluster?.node($0)?.ready == true }
         if losesCopies, let bad = health.cells.first(where: \.isBad) {
             return
-                "\(bad.text), and removing a node also removes its data replicas (`evenkeel drain` does not wait for this)"
+                "\(bad.text), and permanently removing a node now would lose the data replicas it holds (to only move its pods, use `evenkeel drain`)"
         }
         return run.recorded.ownerHealthBefore.problem(in: health.cells)
     }

@@ -25,7 +25,8 @@ package struct EvictionVerdict: Sendable {
             let pause = min(max(.milliseconds(500), waited), Self.retryDelay(after: waited))
             return refusal(LocalizableMessage(message), until: now + pause)
         case .denied(let message): return event(afterObjection: LocalizableMessage(message), in: run, at: now)
-        case .budgetNotProcessed(let pause): return refusal("its PDB is still being processed", until: now + pause)
+        case .budgetNotProcessed(let pause):
+            return refusal("the pod's PDB has not been reconciled yet", until: now + pause)
         case .overloaded(let pause): return refusal("the API server is overloaded", until: now + pause)
         case .impossible(let message) where run.isRelocating(uid):
             return refusal(LocalizableMessage(message), until: now)

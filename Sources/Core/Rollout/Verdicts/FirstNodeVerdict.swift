@@ -12,7 +12,7 @@ package enum FirstNodeVerdict {
         // An unreachable pod fails the node by its own timeout, unless a person has cordoned the node.
         let isReached = results.allSatisfy { $0.result == .reached || $0.result == .unknown }
         guard isReached || run.cluster?.node(node)?.unschedulable == true else {
-            throw FailedAttempt(.noData, "its pods must respond")
+            throw FailedAttempt(.noData, "the node's pods have not responded yet")
         }
         return events(forTested: node, in: run)
     }
@@ -20,7 +20,11 @@ package enum FirstNodeVerdict {
     static func events(forTested node: String, in run: RunView) -> [RunEvent] {
         let pod = PodStartCheck.servingPod(on: node, in: run)
         let lacksPod = pod == nil && run.cluster?.snapshot.controlPlane.contains(node) == false
-        let gap = CheckGap(.realPod, on: node, because: "no expendable pod has moved to \(node)")
+        let gap = CheckGap(
+            .realPod,
+            on: node,
+            because: "no pod of a multi-replica workload has been scheduled on \(node)"
+        )
         return [lacksPod ? gap.event(in: run) : nil, .firstNodeTested(node: node, pod: pod?.id)].compactMap(\.self)
     }
 }

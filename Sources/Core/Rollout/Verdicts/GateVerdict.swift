@@ -17,11 +17,17 @@ package enum GateVerdict {
         timeout: Duration?
     ) throws(FailedAttempt) -> RunEvent {
         switch answer {
-        case .unknownGate: return .gateFailed(gate: gate, point: point, reason: "this gate is no longer defined")
+        case .unknownGate:
+            return .gateFailed(
+                gate: gate,
+                point: point,
+                reason: "the gate is no longer in the config file; restore it, or plan again"
+            )
         case .closed(let reason): throw FailedAttempt(.pending, reason, timeout: timeout)
         case .open(stableFor: .zero): return .gatePassed(gate: gate, point: point)
         case .open(let time):
-            let reason: LocalizableMessage = "did not stay open for \(DurationFormatter.text(time))"
+            let reason: LocalizableMessage =
+                "the check is passing, but has not yet been stable for \(DurationFormatter.text(time))"
             throw FailedAttempt(.open(stableFor: time), reason, timeout: timeout)
         }
     }

@@ -106,8 +106,8 @@ package struct ImageVerdict: Sendable {
         let risks = finder.risks(of: pod, isLast: true)
         if let ownRegistry = risks.first(where: { $0.cause == .ownRegistry && $0.isCertain }) {
             let why: LocalizableMessage =
-                "it is the registry for its own image \(ownRegistry.image.name), with imagePullPolicy Always"
-            answer.obstacle = obstacle(pod, why, fix: "set IfNotPresent")
+                "the pod hosts the registry for its own image \(ownRegistry.image.name) and has imagePullPolicy Always"
+            answer.obstacle = obstacle(pod, why, fix: "set imagePullPolicy to IfNotPresent")
             return
         }
         let pullsFromItself = !pod.startsFirst && next.images.contains { finder.isServed($0, by: pod) }
@@ -116,7 +116,7 @@ package struct ImageVerdict: Sendable {
             let why: LocalizableMessage?
             switch outcome(of: request, mayExpire: pullsFromItself) {
             case .pulled, .present: why = nil
-            case .failed(let image, let reason): why = "\(node.name) cannot pull its image \(image): \(reason)"
+            case .failed(let image, let reason): why = "\(node.name) cannot pull image \(image): \(reason)"
             case nil where !isOverdue:
                 answer.missingPulls.append(ImagePullJob(request: request, node: node, workload: workload))
                 why = nil
@@ -179,9 +179,14 @@ package struct ImageVerdict: Sendable {
         var advice: LocalizableMessage = "\(fix), then retry"
         if keptSubjects != nil, pod.canRestartWithoutRegistry, let subject = pod.waiverSubjects.first {
             advice =
-                "\(advice); or let the pod wait on its node: plan with an image-unavailable waiver for \(subject)"
+                """
+                \(advice). To leave the pod where it is, plan again with the `image-unavailable` waiver for \(subject)
+                """
         }
-        return "\(pod.id) is the last serving pod, and its replacement might not start: \(why); \(advice)"
+        return """
+            \(pod.id) is its workload's last healthy pod, and a replacement might not start, because \(why). To \
+            continue, \(advice)
+            """
     }
 }
 
@@ -192,10 +197,13 @@ extension ImagePullRisk {
     fileprivate func text(on node: String) -> LocalizableMessage {
         switch cause {
         case .failedPull(let pod, let failedNode, let code):
-            "\(node) needs its image \(image.name), which \(pod) cannot pull on \(failedNode) (\(code))"
+            """
+            \(node) would need image \(image.name), which \(pod) is already failing to pull on \(failedNode) (\(code))
+            """
         case .failingRegistry(let host, let pod):
-            "\(node) needs its image \(image.name), and \(pod) cannot pull from \(host)"
-        case .ownRegistry: "it is the registry for its own image \(image.name), which \(node) lacks"
+            "\(node) would have to pull \(image.name) while \(pod) is already failing to pull from \(host)"
+        case .ownRegistry:
+            "its image \(image.name) comes from the registry that this same pod serves, and \(node) has no cached copy"
         }
     }
 }

@@ -13,7 +13,7 @@ package enum InPlaceVerdict {
         let isUnchanged = run.nodes[node]?.changedSteps.isEmpty == true
         let reason =
             obstacle?.text
-            ?? (isUnchanged ? "the steps changed nothing, so in-place maintenance is still unproven" : nil)
+            ?? (isUnchanged ? "the playbook made no changes to test" : nil)
         if run.spec.aheadCandidates.contains(node) {
             return [.aheadAdvanced(node: node, step: reason.map { .failed(reason: $0) } ?? .witnessSurvived)]
         }
@@ -22,7 +22,7 @@ package enum InPlaceVerdict {
 
     /// The node is drained first, and the step starts again.
     package static func events(beforeRebootOf node: String) -> [RunEvent] {
-        let reason: LocalizableMessage = "the steps require a reboot"
+        let reason: LocalizableMessage = "the playbook requires a reboot"
         return [
             .inPlaceProofAdvanced(node: node, step: .failed(reason: reason)),
             .methodChosen(node: node, method: .drain, reason: reason),

@@ -76,7 +76,11 @@ package struct Inquiry: Sendable {
     package func events(given answers: Answers) -> [RunEvent] {
         func withSuspects(_ reason: LocalizableMessage) -> LocalizableMessage {
             answers.suspects.isEmpty
-                ? reason : "\(reason); the steps changed: \(answers.suspects.joined(separator: ", "))"
+                ? reason
+                : """
+                \(reason); possibly related changes made by the playbook: \
+                \(answers.suspects.joined(separator: ", "))
+                """
         }
         switch event {
         case .retired(let node):
@@ -84,12 +88,15 @@ package struct Inquiry: Sendable {
         case .leftCordoned(let node, let reason):
             return [answers.script?.text.map { .leftCordoned(node: node, reason: "\(reason), and \($0)") } ?? event]
         case .nodeFailed(let node, _, _) where answers.isMachineUnreachable:
-            return [.failureExcused(reason: "neither the API server nor SSH on \(node) responds")]
+            return [
+                .failureExcused(reason: "the API server is unreachable, and \(node) does not respond over SSH either")
+            ]
         case .nodeFailed(let node, let phase, let reason):
             guard let (pod, workloads) = failingPod else {
                 return [.nodeFailed(node: node, phase: phase, reason: withSuspects(reason))]
             }
-            let cause = answers.kubeletWarning.map { "was uncordoned, but \(pod.id) is failing there: \($0)" } ?? reason
+            let cause =
+                answers.kubeletWarning.map { "\(pod.id) is failing after the node was uncordoned: \($0)" } ?? reason
             return [
                 .podFailed(node: node, pod: pod.id, workloads: workloads), .nodeSuspected(node: node, reason: cause),
             ]

@@ -28,6 +28,12 @@ package enum KernelVerdict {
 
     package static func events(afterChangeOfDefaultOn node: String, error: (any Error)?) -> [RunEvent] {
         guard let error else { return [.kexecAdvanced(node: node, step: .defaultChanged)] }
-        return [.nodeFailed(node: node, phase: .returned, reason: "the old kernel is still the default: \(error)")]
+        return [
+            .nodeFailed(
+                node: node,
+                phase: .returned,
+                reason: "the command to make the new kernel the boot default failed (\(error))"
+            )
+        ]
     }
 }

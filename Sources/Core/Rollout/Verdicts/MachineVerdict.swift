@@ -12,7 +12,7 @@ package enum MachineVerdict: ReturnVerdict {
 
     package static let withoutLogin = FailedAttempt(
         .noData,
-        "cannot compare the machine before and after, because no login is configured"
+        "cannot compare the machine's state before and after, because no SSH login is configured"
     )
 
     package static func findings(from facts: Facts, on node: String, in run: RunView) -> NodeFindings {
@@ -22,9 +22,12 @@ package enum MachineVerdict: ReturnVerdict {
             (findings.changes, findings.losses) = (machine.changes, machine.losses)
             findings.startProblems = machine.startProblems
         case .stateIsGone: break
-        case .loginFails(let error): findings.loginFailure = FailedAttempt(.loss, "a new login fails: \(error)")
+        case .loginFails(let error): findings.loginFailure = FailedAttempt(.loss, "new SSH logins fail: \(error)")
         case .unreadable(let error):
-            findings.loginFailure = FailedAttempt(.noData, "cannot compare the machine before and after: \(error)")
+            findings.loginFailure = FailedAttempt(
+                .noData,
+                "could not read the machine's state to check what maintenance changed (\(error))"
+            )
         }
         return findings
     }

@@ -43,11 +43,17 @@ package struct NodeFindings: Sendable {
         let losses = losses.filter { waivers.waiver(of: $0.code, on: node) == nil }
         let problems = startProblems.filter { waivers.waiver(of: $0.code, on: node) == nil }
         guard let first = losses.first ?? problems.first else { return }
-        let fix: LocalizableMessage = "resolve that, or waive `machine-check \(first.code)` in policy.waivers"
+        let fix: LocalizableMessage =
+            "if this is intended, add a waiver for `machine-check \(first.code)` to policy.waivers"
         let reason: LocalizableMessage =
             losses.isEmpty
-            ? "its next start would fail: \(LocalizableMessage.list(problems.map(\.text), limit: 3)); \(fix)"
-            : "its machine has lost: \(LocalizableMessage.list(losses.map(\.text), limit: 20)); \(fix)"
+            ? """
+            maintenance left a problem that will affect the next reboot (\(LocalizableMessage.list(problems.map(\.text), limit: 3))); \
+            \(fix)
+            """
+            : """
+            the machine lost \(LocalizableMessage.list(losses.map(\.text), limit: 20)) during maintenance; \(fix)
+            """
         throw FailedAttempt(.loss, reason, changes: changes)
     }
 

@@ -64,7 +64,9 @@ package enum PodReachVerdict {
             control.contains(where: { $0.port == port.port && $0.status == usual })
         else { return .reached }
         return .failed(
-            reason: "port \(port.port) returns \(status) for GET /, but a replica on another node returns \(usual)",
+            reason: """
+                GET / on port \(port.port) returns HTTP \(status), but a replica on another node returns HTTP \(usual)
+                """,
             // An application that warms up can say so with 503, although it is Ready.
             mayOpenLater: status == 503 || !port.hasReadinessProbe
         )
@@ -82,23 +84,28 @@ package enum PodReachVerdict {
             (.unknown, [CheckGap(.connectionsToPods, on: node, because: reason)])
         }
         guard let ports else {
-            let noData = PodReachability.Result.noData(reason: "no connection to the pod could be tested")
+            let noData = PodReachability.Result.noData(reason: "connectivity to the pod could not be tested")
             guard ControlNodes.sources(for: pod, except: node, in: run).isEmpty else { return (noData, []) }
             // All its sources are in maintenance. A pod that has an answer already keeps it.
             guard let waiting = FailingPods.podsToReach(in: run).first(where: { $0.pod.uid == pod.uid }) else {
                 return (.unknown, [])
             }
-            return waiting.isNew ? unknown("no other node could test connections to \(node)") : (noData, [])
+            return waiting.isNew ? unknown("no other node was available to test connectivity to \(node)") : (noData, [])
         }
         guard let failed = ports.first(where: { !$0.isOpen }) else { return (.reached, []) }
         if let unreachableSibling {
-            return unknown("\(unreachableSibling) is also unreachable, on an untouched node")
+            return unknown(
+                """
+                the result would be inconclusive, because \(unreachableSibling) is unreachable even on a node that \
+                this run has not touched
+                """
+            )
         }
         let isRefused = failed.result == .refused
         let reason: LocalizableMessage =
             isRefused
             ? "port \(failed.port) refuses connections from \(failed.source)"
-            : "port \(failed.port) does not respond to \(failed.source)"
+            : "port \(failed.port) does not respond to connections from \(failed.source)"
         return (.failed(reason: reason, mayOpenLater: isRefused && !failed.hasReadinessProbe), [])
     }
 }

@@ -39,7 +39,9 @@ package enum ProbePodVerdict {
         case .started: return .created(pod)
         case .removed(let reason): return .refused(reason: reason)
         case .waiting(let reason), .failing(let reason):
-            if let control { throw FailedAttempt(.loss, "cannot start a pod, although \(control) can: \(reason)") }
+            if let control {
+                throw FailedAttempt(.loss, "a probe pod starts on \(control) but not on this node: \(reason)")
+            }
             throw FailedAttempt(.pending, run.isServerSlow ? RunView.slowServerReason : LocalizableMessage(reason))
         }
     }
@@ -49,7 +51,7 @@ package enum ProbePodVerdict {
     package static func earlyAttempt(on node: String, in run: RunView) -> FailedAttempt? {
         guard run.attempts(of: .runProbePod(node: node)) == nil, PodStartCheck.waitBesideProbe(on: node, in: run) != nil
         else { return nil }
-        return FailedAttempt(.early, "the node's other checks must finish first")
+        return FailedAttempt(.early, "waiting for the node's other checks to pass")
     }
 
     /// True if the node's probe pod is older than the end of its other checks, so that its failure means nothing.

@@ -4,7 +4,7 @@ import PlanModel
 /// Tells what follows from the troubles of the process that executes the run: its API, its disk and its logins.
 package enum ProcessVerdict {
     package static let afterFullDisk = RunEvent.drifted(
-        reason: "the state directory's disk is full: free up space, then resume"
+        reason: "the disk that holds the state directory is full; free up space, then resume the run"
     )
 
     /// Skips the nodes and machines that this process cannot use. An upgrade skips no machine without a Node object.
@@ -27,7 +27,7 @@ package enum ProcessVerdict {
         return .nodeFailed(
             node: node,
             phase: progress.phase,
-            reason: "the API server has been unreachable since the step on \(node)"
+            reason: "the API server has been unreachable since a playbook step ran on \(node)"
         )
     }
 
@@ -56,6 +56,6 @@ package enum ProcessVerdict {
         )
         if isReturning || progress.isUntouched { return [failure] }
         // The steps have not caused this failure, so they are not undone.
-        return [failure, .leftCordoned(node: node, reason: "its maintenance is not finished")]
+        return [failure, .leftCordoned(node: node, reason: "its maintenance did not finish")]
     }
 }

@@ -12,7 +12,10 @@ package enum RemovalVerdict {
     /// - Parameter answer: has the removed pods, or nil if the run has cancelled the removal.
     package static func events(afterEvacuationOf node: String, _ answer: Answer<[Pod]?>) -> [RunEvent] {
         let unsupported: LocalizableMessage =
-            "its machine is off, and Evenkeel cannot clear dead nodes in this cluster"
+            """
+            the machine is powered off, and Evenkeel cannot force-delete its pods on this orchestrator; remove them \
+            manually
+            """
         return events(after: answer, on: node, in: .draining, ifUnsupported: unsupported) { pods in
             pods.map { $0.map { .podGone(node: node, pod: $0.id, uid: $0.uid) } + [.evacuated(node: node)] } ?? []
         }
@@ -31,13 +34,14 @@ package enum RemovalVerdict {
 
     /// - Parameter answer: has false if the Node object has lost the run's cordon, and is therefore still there.
     package static func events(afterDeletionOf node: String, _ answer: Answer<Bool>) -> [RunEvent] {
-        let reason: LocalizableMessage = "is no longer cordoned by this run, so its Node object was not deleted"
+        let reason: LocalizableMessage =
+            "someone removed or took over this run's cordon, so Evenkeel could not safely delete the old Node object"
         return events(after: answer, on: node, in: .returning, ifUnsupported: notReplaceable) { isDeleted in
             [isDeleted ? .deleted(node: node) : .nodeFailed(node: node, phase: .returning, reason: reason)]
         }
     }
 
-    private static let notReplaceable: LocalizableMessage = "Evenkeel cannot replace nodes in this cluster"
+    private static let notReplaceable: LocalizableMessage = "node replacement is not supported for this type of cluster"
 
     private static func events<Value>(
         after answer: Answer<Value>,

@@ -14,9 +14,9 @@ package enum ResetVerdict {
         if run.recorded.resets[name] == bootID { return "resetCommand has already run for this reboot" }
         guard let cluster = run.cluster else { return "the cluster is unreachable" }
         guard let node = cluster.node(name) else {
-            return isOutOfEtcd ? nil : "cannot confirm that the node is out of service"
+            return isOutOfEtcd ? nil : "the node is not listed in the cluster, so its cordon could not be confirmed"
         }
         if node.ready { return "the cluster reports the node as Ready" }
-        return node.unschedulable ? nil : "it is no longer cordoned"
+        return node.unschedulable ? nil : "the node is no longer cordoned"
     }
 }

@@ -22,7 +22,7 @@ package enum ServiceVerdict {
         let errors = first.errors.filter { second == nil || second?.errors[$0.key] != nil }
         let failing = answers.filter { $0.value != .works }.map(\.key.name).sorted()
         let broken: LocalizableMessage =
-            "already failing before maintenance: \(LocalizableMessage.list(failing))"
+            "the check of \(LocalizableMessage.list(failing)) was already failing before maintenance, so it is ignored"
         let reason = errors.values.min() ?? (failing.isEmpty ? nil : broken)
         return (
             Set(answers.filter { $0.value == .works }.keys), reason.map { [CheckGap(.services, because: $0)] } ?? []
@@ -40,7 +40,7 @@ package enum ServiceVerdict {
             if let error = round.errors[observation.kind] { answers[observation] = .noData(error) }
         }
         let removed = required.filter { answers[$0] == nil }.map(\.name)
-        let reason: LocalizableMessage = "no longer configured: \(LocalizableMessage.list(removed))"
+        let reason: LocalizableMessage = "the config no longer includes \(LocalizableMessage.list(removed))"
         return (answers, removed.isEmpty ? [] : [CheckGap(.services, because: reason)])
     }
 }

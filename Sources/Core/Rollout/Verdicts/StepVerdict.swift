@@ -49,11 +49,13 @@ package enum StepVerdict {
         var report = report
         guard report.outcome == .failed else { return [.stepFinished(node: node, step: step, report: report)] }
         if run.recorded.isSkipPermanent(node) {
-            report.failure = "stopped by the skip (\(report.failure ?? "failed"))"
+            report.failure =
+                "this step was terminated (\(report.failure ?? "failed")), because a user asked to skip the node"
             return [.stepFinished(node: node, step: step, report: report)]
         }
         let skip = run.nodes[node]?.skippedBy.map(NodeSkipReason.requested)
-        let reason = skip.map { "\($0.text): step \u{201C}\(report.name)\u{201D} was stopped" } ?? report.failureMessage
+        let reason =
+            skip.map { "\($0.text), so step \u{201C}\(report.name)\u{201D} was stopped" } ?? report.failureMessage
         return [
             .stepFinished(node: node, step: step, report: report),
             .nodeFailed(node: node, phase: .inMaintenance, reason: reason),
@@ -68,7 +70,10 @@ package enum StepVerdict {
             !machineID.isEmpty,
             machineID != known
         else { return nil }
-        let report = PlaybookStepResult(name: "gone with its machine", outcome: .alreadyDone)
+        let report = PlaybookStepResult(
+            name: "the machine was replaced, which discarded the playbook's changes",
+            outcome: .alreadyDone
+        )
         return Set(progress.changedSteps + [0]).sorted(by: >).map { .undone(node: node, step: $0, report: report) }
     }
 
@@ -91,8 +96,13 @@ package enum StepVerdict {
     ) -> [RunEvent] {
         let reason: LocalizableMessage =
             switch interruption {
-            case .unknownWork: "the playbook no longer has steps for this machine"
-            case .skipped: "the work was stopped before it started, or the machine does not respond"
+            case .unknownWork:
+                """
+                its changes cannot be undone, because the playbook no longer has steps for this machine; check the \
+                node before you return it to service
+                """
+            case .skipped:
+                "its changes were not undone, because the undo was interrupted or the machine is not responding"
             case .fencedOut(let error), .error(let error): "\(error)"
             }
         let report = PlaybookStepResult(name: name, outcome: .failed, failure: reason)
@@ -100,6 +110,6 @@ package enum StepVerdict {
     }
 
     static func reason(ifFencedOut error: any Error) -> LocalizableMessage {
-        "a later run has used this machine, according to its .evenkeel-locks: \(error)"
+        "the step was refused because \(error) (see the machine's .evenkeel-locks directory)"
     }
 }

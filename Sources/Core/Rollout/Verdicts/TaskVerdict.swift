@@ -10,8 +10,8 @@ package enum EarlierScript: Sendable {
     package var text: LocalizableMessage? {
         switch self {
         case .ended: nil
-        case .running(let process): "its script is still running on the machine (\(process))"
-        case .unknown: "cannot tell whether its script is still running"
+        case .running(let process): "the step's script is still running on the machine (\(process))"
+        case .unknown: "the step's script may still be running"
         }
     }
 }
@@ -57,7 +57,7 @@ package enum TaskVerdict {
 
     package static func events(after interruption: StepVerdict.Interruption, of task: BetweenWavesTask) -> [RunEvent] {
         switch interruption {
-        case .unknownWork: [.taskFailed(task: task, reason: "it is not in the playbook")]
+        case .unknownWork: [.taskFailed(task: task, reason: "the playbook no longer defines this task")]
         case .skipped: []
         case .fencedOut(let error): [.taskFailed(task: task, reason: StepVerdict.reason(ifFencedOut: error))]
         case .error(let error): [.taskFailed(task: task, reason: "\(error)")]

@@ -10,12 +10,11 @@ package struct WaveToWindowAssignment: Hashable, Sendable {
     }
 
     package private(set) var openings: [ScheduledWindow] = []
-    /// The number of the first wave that fits into no window of the next two years. Nil if all waves fit.
-    package private(set) var firstOversizedWave: Int?
 
     /// Assigns each wave to a maintenance window in which it can finish, starting at `now`.
     ///
-    /// A wave's `time` is its maximum duration. Its `soak` is the observation period before the next wave.
+    /// A wave's `time` is its maximum duration. Its `soak` is the observation period before the next wave. The
+    /// assignment ends at the first wave that fits into no window of the next two years.
     package init(
         _ schedule: MaintenanceWindowSchedule,
         waves: [(number: Int, time: Duration, soak: Duration)],
@@ -25,10 +24,7 @@ package struct WaveToWindowAssignment: Hashable, Sendable {
         for wave in waves {
             guard let start = schedule.earliestStart(for: wave.time, from: free),
                 let end = schedule.closingTime(after: start)
-            else {
-                firstOversizedWave = wave.number
-                return
-            }
+            else { return }
             if openings.last?.end != end { openings.append(ScheduledWindow(start: start, end: end, waves: [])) }
             openings[openings.count - 1].waves.append(wave.number)
             free = start + wave.time + wave.soak

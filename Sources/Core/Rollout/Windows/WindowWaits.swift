@@ -24,7 +24,7 @@ package enum WindowWaits {
         if endsInWindow, !run.spec.onlyFinishesStartedNodes { return nil }
         return haltUntilWindow(
             wave.nodes,
-            "wave \(wave.number) is waiting for the canary until \(run.spec.windows.text(end))",
+            "wave \(wave.number) cannot start until the canary period ends at \(run.spec.windows.text(end))",
             in: run
         )
     }
@@ -99,14 +99,17 @@ package enum WindowWaits {
             return mayHalt && run.hasOnlyCancellableEffects ? .record(haltWithoutWindow(before: title)) : .idle
         }
         let reason: LocalizableMessage =
-            "the maintenance window has closed, so the rest of \(title) waits until \(run.spec.windows.text(opening))"
+            """
+            the maintenance window has closed, so the rest of \(title) is postponed until \
+            \(run.spec.windows.text(opening))
+            """
         guard run.spec.isUnattended else { return pauseStarts(until: opening, because: reason, in: run) }
         return mayHalt ? haltUntilWindow([], reason, in: run) : .idle
     }
 
     /// The halt of a run whose windows were dates that have passed.
     static func haltWithoutWindow(before title: LocalizableMessage) -> RunEvent {
-        .halted(reason: "\(title) cannot start, because no maintenance window opens within two years")
+        .halted(reason: "\(title) cannot start, because no maintenance window opens in the next two years")
     }
 
     /// Returns a wait with a known end. The journal gets its reason once.

@@ -11,7 +11,7 @@ package struct IncidentNoteSettings: Hashable, Sendable, Codable {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
         let root = YAMLValueWithLocation.root(of: text, schema: nil, report: report)
         if root == nil, report.isEmpty {
-            report.add("is empty", fix: "add `incident` and `cause`", line: 1, column: 1)
+            report.add("the file is empty", fix: "add `incident` and `cause`", line: 1, column: 1)
         }
         let keys = root?.mapping(keys: ["incident", "cause", "action", "ticket", "excluded", "workload"])
         return try report.finish(keys.flatMap(read))
@@ -20,16 +20,21 @@ package struct IncidentNoteSettings: Hashable, Sendable, Codable {
     private static func read(_ keys: YAMLMapping) -> Self? {
         guard let incident = keys.required("incident")?.singleLine("the incident ID") else { return nil }
         guard ["cause", "action", "ticket", "excluded"].contains(where: keys.has) else {
-            return keys.node.reportProblem("changes nothing", fix: "add `cause`, `action`, `ticket` or `excluded`")
+            return keys.node.reportProblem(
+                "the note changes nothing",
+                fix: "add `cause`, `action`, `ticket` or `excluded`"
+            )
         }
-        func text(_ key: String) -> String? { keys[key].flatMap { $0.scalarText == "" ? "" : $0.singleLine("a text") } }
+        func text(_ key: String) -> String? {
+            keys[key].flatMap { $0.scalarText == "" ? "" : $0.singleLine("the value") }
+        }
         return Self(
             incident: incident,
             cause: text("cause"),
             action: text("action"),
             ticket: text("ticket"),
             excluded: keys["excluded"]?.boolean(),
-            workloads: keys["workload"]?.oneOrMore(of: "workloads") { $0.singleLine("a workload") } ?? []
+            workloads: keys["workload"]?.oneOrMore(of: "workloads") { $0.singleLine("the workload") } ?? []
         )
     }
 

@@ -26,7 +26,7 @@ package struct StagedOrderSettings: Sendable {
         let report = YAMLDiagnosticCollector(file: file, emptyValue: .refused)
         let root = YAMLValueWithLocation.root(of: text, schema: .order, report: report)
         if root == nil, report.isEmpty {
-            report.add("is empty", fix: "add `playbook` and `stages`", line: 1, column: 1)
+            report.add("the file is empty", fix: "add `playbook` and `stages`", line: 1, column: 1)
         }
         return try report.finish(root?.fields().flatMap(read))
     }
@@ -37,10 +37,10 @@ package struct StagedOrderSettings: Sendable {
         var order = Self(playbook: playbook, stages: stages)
         order.version = keys["to"].flatMap(version)
         order.intermediateVersions = keys["through"]?.oneOrMore(of: "versions", version)?.map(\.description) ?? []
-        if !keys.has("to") { keys["through"]?.reportProblem("requires `to`", fix: "set `to` to the final version") }
+        if !keys.has("to") { keys["through"]?.reportProblem("needs a final version", fix: "add `to: VERSION`") }
         order.inputs = keys["inputs"]?.playbookInputs() ?? [:]
         order.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
-        order.maxOut = keys["maxOut"]?.countOrPercent(zeroMeans: "no node could ever be taken out of service")
+        order.maxOut = keys["maxOut"]?.countOrPercent(zeroMeans: "this limit would block every node")
         if let waive = keys["waive"], waive.isMapping {
             let sites = waive.mapping(keys: stages.flatMap(\.self))
             for site in stages.joined() { order.waiversBySite[site] = sites?[site].flatMap(waivers) }
@@ -48,7 +48,7 @@ package struct StagedOrderSettings: Sendable {
             order.waivers = keys["waive"].flatMap(waivers) ?? []
             if !order.waivers.isEmpty, stages.joined().count > 1 {
                 keys["waive"]?.reportProblem(
-                    "would apply to, and be visible to, every site",
+                    "these waivers would apply to, and be visible to, every site",
                     fix: "set waivers per site: `waive: {SITE: [WAIVER]}`"
                 )
             }
@@ -59,22 +59,22 @@ package struct StagedOrderSettings: Sendable {
     }
 
     private static func waivers(_ node: YAMLValueWithLocation) -> [String]? {
-        node.oneOrMore(of: "waivers") { $0.singleLine("a waiver") }
+        node.oneOrMore(of: "waivers") { $0.singleLine("the waiver") }
     }
 
     private static func version(_ node: YAMLValueWithLocation) -> Version? {
-        guard let text = node.singleLine("a version") else { return nil }
+        guard let text = node.singleLine("the version") else { return nil }
         if let version = Version(text), version.patch != nil { return version }
-        return node.reportProblem("is not a full patch version", fix: "use a version such as 1.34.3")
+        return node.reportProblem("the version must include a patch number", fix: "use a version such as 1.34.3")
     }
 
     private static func stages(_ node: YAMLValueWithLocation) -> [[String]]? {
-        if node.isEmptyList { return node.reportProblem("has no stages", fix: "list at least one site") }
+        if node.isEmptyList { return node.reportProblem("the list of stages is empty", fix: "list at least one site") }
         var named: Set<String> = []
         return node.items(of: "stages")?.compactMap { stage -> [String]? in
-            if stage.isEmptyList { return stage.reportProblem("has no sites", fix: "remove this stage") }
+            if stage.isEmptyList { return stage.reportProblem("the list of sites is empty", fix: "remove this stage") }
             return stage.oneOrMore(of: "sites") { site -> String? in
-                guard let name = site.singleLine("a site's name") else { return nil }
+                guard let name = site.singleLine("the site name") else { return nil }
                 if named.insert(name).inserted { return name }
                 return site.reportProblem("`\(name)` is listed twice", fix: "list the site in only one stage")
             }

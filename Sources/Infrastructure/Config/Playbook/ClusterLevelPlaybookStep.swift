@@ -31,7 +31,10 @@ extension ClusterLevelPlaybookStep.KubernetesMinorVersionFilter {
         if !node.isList, node.text() == "each" { return .each }
         let items = node.oneOrMore
         if items.isEmpty {
-            return node.reportProblem("lists no minor versions", fix: "use `each`, or a list such as [1.34]")
+            return node.reportProblem(
+                "the list of minor versions is empty",
+                fix: "use `each`, or a list such as [1.34]"
+            )
         }
         return .only(
             items.compactMap { item in

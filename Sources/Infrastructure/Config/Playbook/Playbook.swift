@@ -81,11 +81,6 @@ package struct Playbook: Codable, Hashable, Sendable {
             && !onceSteps.contains { $0.point == .afterControlPlane }
     }
 
-    /// Whether the playbook may run on this node.
-    package func allows(node name: String) -> Bool {
-        nodes.map { $0.contains { $0.name == name } } ?? true
-    }
-
     /// Returns a diagnostic for each node that the playbook lists under `nodes`, but that is not in the cluster.
     package func unknownNodes(in names: some Sequence<String>) -> [YAMLDiagnostic] {
         let known = Set(names)

@@ -35,7 +35,7 @@ package enum PlaybookInputProblem: Hashable, Sendable, CustomStringConvertible {
     package var description: String {
         switch self {
         case .unknown(let name, let nearest):
-            "unknown input \(name)" + (nearest.map { ", did you mean \($0)?" } ?? "")
+            "unknown input `\(name)`" + (nearest.map { "; did you mean `\($0)`?" } ?? "")
         case .missing(let name, let description):
             "input \(name)\(description.isEmpty ? "" : " (\(description))") is required: set \(name)=VALUE"
         case .containsNUL(let name):

@@ -57,7 +57,7 @@ struct PlaybookReader {
             case .playbook(let other):
                 for key in playbook.conflicts(with: other, ownInputs: ownInputs.map(\.name)) where !includes.isStored {
                     node.reportProblem(
-                        "`\(key)` in this file conflicts with an earlier file",
+                        "this file sets `\(key)` differently from an earlier included file",
                         fix: "make the values match, or plan the playbooks separately"
                     )
                 }
@@ -71,8 +71,8 @@ struct PlaybookReader {
         playbook.add(inputs: ownInputs)
         if playbook.nodes?.isEmpty == true, !includes.isStored {
             document["include"]?.reportProblem(
-                "the `nodes` lists have no node in common",
-                fix: "fix or remove one of them"
+                "the `nodes` lists of the combined playbooks have no node in common",
+                fix: "change or remove one of the lists"
             )
         }
         let reader = PlaybookStepReader(inputs: playbook.inputs, includes: includes)
@@ -121,7 +121,7 @@ struct PlaybookReader {
     private static func nodeNames(_ node: YAMLValueWithLocation) -> [NodeNameMentionedInPlaybook]? {
         guard let items = node.items(of: "node names") else { return nil }
         guard !items.isEmpty else {
-            return node.reportProblem("lists no nodes", fix: "remove the key to allow all nodes")
+            return node.reportProblem("the list of nodes is empty", fix: "remove the key to allow all nodes")
         }
         var names: [NodeNameMentionedInPlaybook] = []
         for item in items {
@@ -140,7 +140,7 @@ struct PlaybookReader {
         var stages: [LocatedStepsForRoles] = []
         switch (document.has("stages"), document.has("steps")) {
         case (true, true):
-            document.node.reportProblem("has both `stages` and `steps`", fix: "move the steps into a stage")
+            document.node.reportProblem("`stages` and `steps` cannot both be set", fix: "move the steps into a stage")
             return nil
         case (false, false):
             guard needsSteps else { break }
@@ -148,7 +148,7 @@ struct PlaybookReader {
             return nil
         case (true, false):
             guard let items = document["stages"]?.items(of: "stages") else { return nil }
-            if items.isEmpty { document["stages"]?.reportProblem("has no stages") }
+            if items.isEmpty { document["stages"]?.reportProblem("the list of stages is empty") }
             stages = items.compactMap { stage($0, reader) }
         case (false, true):
             guard let steps = document["steps"].flatMap(reader.steps) else { return nil }
@@ -190,7 +190,7 @@ struct PlaybookReader {
 
     private static func roles(_ node: YAMLValueWithLocation) -> Set<PlaybookNodeRole>? {
         guard let items = node.items(of: "roles") else { return nil }
-        if items.isEmpty { node.reportProblem("lists no roles") }
+        if items.isEmpty { node.reportProblem("the list of roles is empty") }
         var roles: Set<PlaybookNodeRole> = []
         for item in items {
             guard let role = item.choice(PlaybookNodeRole.self) else { continue }
@@ -211,8 +211,8 @@ struct PlaybookReader {
                 }
                 guard let role = repeated.first else { continue }
                 node.reportProblem(
-                    "\(role.rawValue) nodes already have a step `\(step.name)`",
-                    fix: "rename it"
+                    "a step for \(role.rawValue) nodes is already named `\(step.name)`",
+                    fix: "rename one of the two steps"
                 )
             }
         }

@@ -19,7 +19,7 @@ final class PlaybookStepReader {
     /// Parses a list of steps. Returns each with the YAML position of its name.
     func steps(_ node: YAMLValueWithLocation) -> [(step: PlaybookStep, name: YAMLValueWithLocation)]? {
         guard let items = node.items(of: "steps") else { return nil }
-        guard !items.isEmpty else { return node.reportProblem("has no steps") }
+        guard !items.isEmpty else { return node.reportProblem("the list of steps is empty") }
         return items.flatMap { item -> [(step: PlaybookStep, name: YAMLValueWithLocation)] in
             guard let keys = item.fields() else { return [] }
             if keys.has("include") { return includedSteps(keys) ?? [] }
@@ -30,7 +30,7 @@ final class PlaybookStepReader {
     /// Parses the read-only preflight checks.
     func preflight(_ node: YAMLValueWithLocation) -> [PlaybookStep]? {
         guard let items = node.items(of: "checks") else { return nil }
-        guard !items.isEmpty else { return node.reportProblem("has no checks") }
+        guard !items.isEmpty else { return node.reportProblem("the list of checks is empty") }
         return items.compactMap { item in
             guard let keys = item.fields() else { return nil }
             return keys.required("run") == nil ? nil : step(keys)?.step
@@ -41,7 +41,7 @@ final class PlaybookStepReader {
         guard keys.entries.count == 1 else {
             return keys.node.reportProblem(
                 "`include` cannot be combined with other keys",
-                fix: "make it a separate list item"
+                fix: "move `include` to its own list item"
             )
         }
         guard let node = keys["include"], let content = includes.content(node) else { return nil }
@@ -50,8 +50,8 @@ final class PlaybookStepReader {
             other.stages.allSatisfy({ $0 == RoleSpecificPlaybookSteps(steps: $0.steps) })
         else {
             return node.reportProblem(
-                "a file included as a step may contain only `steps`, `inputs` and functions",
-                fix: "move this entry to the playbook's top-level `include`"
+                "a file included as a step may contain only `steps`, `inputs` and function definitions",
+                fix: "list the file under the playbook's top-level `include` instead"
             )
         }
         includedPlaybooks.append(other)
@@ -63,7 +63,7 @@ final class PlaybookStepReader {
         guard let steps = steps(node) else { return nil }
         for (step, name) in steps where step.reboot {
             name.reportProblem(
-                "`\(step.name)` would reboot a node that is still in service",
+                "step `\(step.name)` cannot reboot under `prepare`, because the node is still in service",
                 fix: "move the step to `steps`"
             )
         }
@@ -98,11 +98,13 @@ final class PlaybookStepReader {
     /// Reports the keys that have no meaning on the operator's computer.
     private func refuseNodeKeys(_ keys: YAMLMapping, of step: PlaybookStep) {
         let fix = "move this key to a separate step without `on: operator`"
-        keys["upload"]?.reportProblem("a step on the operator's host cannot upload", fix: fix)
-        if step.reboot { keys["reboot"]?.reportProblem("a step on the operator's host cannot reboot", fix: fix) }
+        keys["upload"]?.reportProblem("a step that runs on the operator's host cannot upload files", fix: fix)
+        if step.reboot {
+            keys["reboot"]?.reportProblem("a step that runs on the operator's host cannot set `reboot`", fix: fix)
+        }
         if keys["become"]?.boolean() == true {
             keys["become"]?.reportProblem(
-                "a step on the operator's host can run only as the same user as Evenkeel",
+                "a step on the operator's host always runs as the same user as Evenkeel",
                 fix: "remove `become`"
             )
         }
@@ -116,7 +118,7 @@ final class PlaybookStepReader {
         after included: [ClusterLevelPlaybookStep]
     ) -> [ClusterLevelPlaybookStep]? {
         guard let items = node.items(of: "steps") else { return nil }
-        guard !items.isEmpty else { return node.reportProblem("has no steps") }
+        guard !items.isEmpty else { return node.reportProblem("the list of steps is empty") }
         var names = Set(included.map(\.step.name))
         return items.compactMap { item in
             guard let keys = item.fields() else { return nil }
@@ -124,7 +126,10 @@ final class PlaybookStepReader {
             let minors = keys["minors"].flatMap(ClusterLevelPlaybookStep.KubernetesMinorVersionFilter.read)
             guard let (step, name) = step(keys), let point else { return nil }
             guard names.insert(step.name).inserted else {
-                return name.reportProblem("`once` already has a step `\(step.name)`", fix: "rename it")
+                return name.reportProblem(
+                    "`once` already has a step named `\(step.name)`",
+                    fix: "rename one of the two steps"
+                )
             }
             return ClusterLevelPlaybookStep(step, at: point, minors: minors)
         }

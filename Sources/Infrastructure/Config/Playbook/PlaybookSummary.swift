@@ -164,11 +164,11 @@ extension PlaybookSummary {
             if withScripts { lines += needed.split(separator: "\n").map { "  \($0)" } }
         }
         if let inPlace {
-            lines += ["", "works in place on nodes where no pod depends on a changed file"]
+            lines += ["", "updates a node without draining it if none of its pods depends on a changed file"]
             if withScripts { lines += inPlace.split(separator: "\n").map { "  \($0)" } }
         }
         if let installAhead {
-            lines += ["", "installs a new kernel ahead of the node's turn"]
+            lines += ["", "installs a new kernel before the node is drained"]
             if withScripts { lines += installAhead.split(separator: "\n").map { "  \($0)" } }
         }
         lines += formatSection("read-only checks", \.preflight, withScripts)

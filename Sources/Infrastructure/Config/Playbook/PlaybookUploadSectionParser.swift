@@ -7,7 +7,7 @@ struct PlaybookUploadSectionParser {
     func uploads(_ node: YAMLValueWithLocation) -> [PlaybookUpload]? {
         guard node.isList else { return upload(node).map { [$0] } }
         guard let items = node.items(of: "uploads") else { return nil }
-        guard !items.isEmpty else { return node.reportProblem("lists no uploads", fix: "remove `upload`") }
+        guard !items.isEmpty else { return node.reportProblem("the list of uploads is empty", fix: "remove `upload`") }
         return items.compactMap(upload)
     }
 
@@ -33,7 +33,10 @@ struct PlaybookUploadSectionParser {
         guard let line = node.singleLine(what) else { return nil }
         let text = PlaybookPathTemplate(line)
         guard let names = text.variableNames else {
-            return node.reportProblem("`${` does not start a valid variable", fix: "use `${NAME}`")
+            return node.reportProblem(
+                "`${` is not followed by a valid variable name and a closing brace",
+                fix: "use `${NAME}`"
+            )
         }
         for name in names where !variables.contains(name) {
             let nearest = SpellingSuggestion.nearest(to: name, in: variables).map { "did you mean `${\($0)}`?" }
@@ -48,7 +51,10 @@ struct PlaybookUploadSectionParser {
             return node.reportProblem("`\(text.text)` is not an absolute path", fix: "start it with `/`")
         }
         guard isFolder || !text.text.hasSuffix("/") else {
-            return node.reportProblem("`\(text.text)` is a directory path", fix: "include the file name")
+            return node.reportProblem(
+                "`\(text.text)` names a directory, not a file",
+                fix: "add the file name to the path"
+            )
         }
         return text
     }

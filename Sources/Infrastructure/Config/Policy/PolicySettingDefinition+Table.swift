@@ -29,8 +29,8 @@ extension PolicySettingDefinition {
                 "pool",
                 of: [.plan],
                 value: "selector=limit",
-                "How many nodes with these labels may be unavailable at once, for example pool=gpu=1 or '!spot=20%'. "
-                    + "Repeatable; adds to the pools in the config file."
+                "Limit how many nodes matching a selector may be unavailable at once, as SELECTOR=LIMIT, for example "
+                    + "pool=gpu=1 or '!spot=20%'. Repeatable; adds to the pools in the config file."
             )
         ),
         PolicySettingDefinition(
@@ -58,8 +58,10 @@ extension PolicySettingDefinition {
                 "canary",
                 of: [.plan],
                 value: "nodes[:soak]",
-                "How many workers go first, and how long to watch them before the rest start, for example 1, 2:10m or "
-                    + "none."
+                """
+                How many canary workers to maintain first, and how long to observe them before continuing, for \
+                example 1, 2:10m or none.
+                """
             )
         ),
         PolicySettingDefinition(
@@ -97,8 +99,9 @@ extension PolicySettingDefinition {
             Flag(
                 "start-first",
                 of: [.plan, .drain],
-                "Start a replacement before stopping a Deployment's only pod. This is the default where RBAC and the "
-                    + "PDB allow it; --start-first also moves a pod whose PDB allows no disruptions."
+                "For single-replica Deployments, start the new pod before stopping the old one. By default, Evenkeel "
+                    + "does this only if RBAC and the PDB allow it. Pass --start-first to do so even if the PDB "
+                    + "allows no disruptions."
             )
         ),
         PolicySettingDefinition(
@@ -111,7 +114,7 @@ extension PolicySettingDefinition {
             "kexec",
             \.kexec,
             .toggle,
-            Flag("kexec", of: [.plan], "Reboot with kexec, skipping the firmware, where it is safe.")
+            Flag("kexec", of: [.plan], "Reboot with kexec where it is safe, to skip firmware initialization.")
         ),
         PolicySettingDefinition("pullImages", \.pullImages, .toggle),
         PolicySettingDefinition("checkConnections", \.checkConnections, .toggle),
@@ -121,7 +124,7 @@ extension PolicySettingDefinition {
             "maxFailures",
             \.maxFailures,
             .count,
-            Flag("max-failures", of: [.run], "Stop starting new nodes after this many have failed.")
+            Flag("max-failures", of: [.run], "Do not start maintenance on any more nodes once this many have failed.")
         ),
         PolicySettingDefinition(
             "onFailure",
@@ -130,7 +133,10 @@ extension PolicySettingDefinition {
             Flag(
                 "on-failure",
                 of: [.run],
-                "hold: a failed node stays cordoned for you to inspect; undo: its steps are rolled back first."
+                """
+                What to do with a failed node: undo (roll back its playbook steps) or hold (leave it cordoned for \
+                inspection).
+                """
             )
         ),
         PolicySettingDefinition(
@@ -140,7 +146,7 @@ extension PolicySettingDefinition {
             Flag(
                 "on-drift",
                 of: [.run],
-                "What to do if the cluster has changed since planning: replan the rest, or halt."
+                "What to do if the cluster has changed since planning: replan the remaining nodes, or halt."
             )
         ),
         PolicySettingDefinition(
@@ -150,8 +156,8 @@ extension PolicySettingDefinition {
             Flag(
                 "pace",
                 of: [.run],
-                "eager: a node starts as soon as it is proven safe and within the limits; wave: a wave starts when "
-                    + "the previous one is done."
+                "When to start the next nodes: eager (each node as soon as it is safe and within the limits) or wave "
+                    + "(after the previous wave has finished)."
             )
         ),
         PolicySettingDefinition(
@@ -161,8 +167,8 @@ extension PolicySettingDefinition {
             Flag(
                 "drain-ahead",
                 of: [.run],
-                "How many extra nodes may be drained while --max-out nodes are in maintenance, for example 2 or 3%; "
-                    + "requires --pace eager."
+                "How many extra nodes may be drained ahead of their turn, in addition to the --max-out limit, for "
+                    + "example 2 or 3%. Requires --pace eager."
             )
         ),
         PolicySettingDefinition("podsAtOnce", \.maxConcurrentEvictions, PolicyValueParser.count.optional(orNone: true)),
@@ -173,8 +179,8 @@ extension PolicySettingDefinition {
             Flag(
                 "on-window-close",
                 of: [.run],
-                "What to do with nodes in maintenance when a window closes: finish them, or pause them after their "
-                    + "current step until the next window."
+                "What to do with nodes still in maintenance when a window closes: finish (complete their maintenance) "
+                    + "or pause (stop after the current step and continue in the next window)."
             )
         ),
     ]

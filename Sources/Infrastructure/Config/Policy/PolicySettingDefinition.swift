@@ -78,7 +78,7 @@ extension PolicySettings {
             option.read(node, &self)
             guard let systems = option.supportedOrchestrators(self), !systems.unsupported.isDisjoint(with: others)
             else { continue }
-            node.reportProblem("has no effect here: it applies only to \(systems.name)", fix: "remove it")
+            node.reportProblem("this setting applies only to \(systems.name)", fix: "remove it")
         }
     }
 }

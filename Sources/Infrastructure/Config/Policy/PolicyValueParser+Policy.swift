@@ -2,24 +2,32 @@ import ClusterModel
 
 extension PolicyValueParser<CountOrPercent> {
     static let nodeLimit = Self(
-        read: { $0.countOrPercent(zeroMeans: "no node could ever be taken out of service") },
+        read: { $0.countOrPercent(zeroMeans: "a limit of 0 would never let a node be taken out of service") },
         typed: { try CountOrPercent(nodeLimit: $0) }
     )
 }
 
 extension PolicyValueParser<CountOrPercent?> {
     static let drainAhead = PolicyValueParser<CountOrPercent>(
-        read: { $0.countOrPercent(zeroMeans: "0 is the same as `none`", orElse: "`none`") },
-        typed: { try CountOrPercent(nodeLimit: $0, zeroMeans: "0 is the default") }
+        read: {
+            $0.countOrPercent(
+                zeroMeans: "must be greater than 0, or `none` to disable draining ahead",
+                orElse: "`none`"
+            )
+        },
+        typed: { try CountOrPercent(nodeLimit: $0, zeroMeans: "the limit must be greater than 0") }
     ).optional(orNone: true)
 }
 
 extension CountOrPercent {
-    fileprivate init(nodeLimit text: String, zeroMeans: String = "no node could ever be taken out of service") throws {
+    fileprivate init(
+        nodeLimit text: String,
+        zeroMeans: String = "a limit of 0 would never let a node be taken out of service"
+    ) throws {
         switch CountOrPercent(text) {
         case nil: throw InvalidOptionValueError("use a value such as 2 or 10%")
-        case .count(0), .percent(0): throw InvalidOptionValueError("\(zeroMeans): use at least 1 or 1%")
-        case .percent(101...): throw InvalidOptionValueError("out of range: use at most 100%")
+        case .count(0), .percent(0): throw InvalidOptionValueError("\(zeroMeans); use at least 1 or 1%")
+        case .percent(101...): throw InvalidOptionValueError("out of range; use at most 100%")
         case let value?: self = value
         }
     }
@@ -43,7 +51,7 @@ extension PolicyValueParser<PolicySettings.DefaultDisruptionBudget> {
         }
     )
 
-    private static let zeroMeans = "pods without a PDB could never be evicted"
+    private static let zeroMeans = "with a limit of 0, pods without a PDB could never be evicted"
 }
 
 extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
@@ -70,7 +78,7 @@ extension PolicyValueParser<[PolicySettings.PoolMaxUnavailableSetting]> {
         }
         guard let selector = LabelSelector(text: String(text[..<sign])) else {
             throw InvalidOptionValueError(
-                "\(text[..<sign]) is not a label selector: use the form pool=gpu=1 or !spot=20%"
+                "`\(text[..<sign])` is not a valid label selector: use SELECTOR=LIMIT, such as pool=gpu=1 or !spot=20%"
             )
         }
         let limit = try CountOrPercent(nodeLimit: String(text[text.index(after: sign)...]))
@@ -98,7 +106,7 @@ extension PolicyValueParser<PolicySettings.Canary?> {
             guard parts.count == 2 else { return PolicySettings.Canary(nodes: nodes) }
             guard let soak = DurationSyntax.parse(parts[1], in: .zero...DurationSyntax.maxDuration) else {
                 throw InvalidOptionValueError(
-                    "\(parts[1]) is not a duration: use a soak time such as 90s, 5m or 1h30m, up to 8760h"
+                    "`\(parts[1])` is not a duration: use a soak time such as 90s, 5m or 1h30m, up to 8760h"
                 )
             }
             return PolicySettings.Canary(nodes: nodes, soak: soak)
@@ -111,14 +119,14 @@ extension PolicyValueParser<PolicySettings.JobPodDrainPolicy> {
         read: { node in
             node.scalarText.flatMap { Value($0) }
                 ?? node.reportProblem(
-                    "expected a policy for Jobs, found \(node.valueDescription)",
-                    fix: "`evict`, `wait:30m` or `never`"
+                    "expected a way to handle Job pods, found \(node.valueDescription)",
+                    fix: "use `evict`, `wait:30m` or `never`"
                 )
         },
         typed: { text in
             guard let jobs = Value(text) else {
                 throw InvalidOptionValueError(
-                    "use evict, never or wait:DURATION, for example wait:30m, up to wait:8760h"
+                    "use evict, never or wait:DURATION, such as wait:30m (at most 8760h)"
                 )
             }
             return jobs

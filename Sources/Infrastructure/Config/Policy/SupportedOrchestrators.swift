@@ -16,11 +16,11 @@ package struct SupportedOrchestrators: Sendable {
         unsupported: Set(NonKubernetesOrchestrator.allCases)
     )
     package static let withKubeconfig = SupportedOrchestrators(
-        name: "a kubeconfig",
+        name: "clusters accessed through a kubeconfig",
         unsupported: Set(NonKubernetesOrchestrator.allCases)
     )
     /// The orchestrators that support options about Job pods. Docker Compose and ECS are excluded, because they have
     /// nothing like Jobs.
     static let withJobs = SupportedOrchestrators(name: "Kubernetes and Docker Swarm", unsupported: [.compose, .ecs])
-    static let withZones = SupportedOrchestrators(name: "hosts with zones", unsupported: [.compose])
+    static let withZones = SupportedOrchestrators(name: "orchestrators that support zones", unsupported: [.compose])
 }

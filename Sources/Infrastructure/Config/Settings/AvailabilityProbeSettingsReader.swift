@@ -21,7 +21,7 @@ enum AvailabilityProbeSettingsReader {
         if let timeout = keys["timeout"]?.duration(in: .milliseconds(50) ... .seconds(60)) { probe.timeout = timeout }
         probe.via = keys["via"]?.singleLine("the node")
         if !isActive, let via = keys["via"] {
-            return via.reportProblem("has no effect, because Prometheus is always queried directly")
+            return via.reportProblem("`via` does not apply to Prometheus, which is always queried directly")
         }
         return probe
     }
@@ -42,13 +42,13 @@ enum AvailabilityProbeSettingsReader {
         let presentKinds = kinds.filter { keys[$0] != nil }
         guard presentKinds.count == 1, let kind = presentKinds.first, let value = keys[kind] else {
             return keys.node.reportProblem(
-                "a probe must have exactly one check",
+                "a probe must specify exactly one check type",
                 fix: "use one of \(kinds.joined(separator: ", "))"
             )
         }
         for (key, owner) in [("status", "http"), ("body", "http"), ("server", "prometheus"), ("atLeast", "prometheus")]
         where keys[key] != nil && owner != kind {
-            return keys[key]?.reportProblem("applies only to `\(owner)`")
+            return keys[key]?.reportProblem("this key applies only to `\(owner)` probes")
         }
         switch kind {
         case "http":

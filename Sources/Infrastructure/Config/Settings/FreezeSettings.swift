@@ -20,10 +20,10 @@ extension FreezeSettings {
             let (start, end) = (keys.required("from")?.time(), keys.required("to")?.time())
             let reason = keys.required("reason")?.singleLine("the reason")
             let isAbsolute = start?.hasZone == true && end?.hasZone == true
-            guard let name = keys["timeZone"]?.singleLine("a time zone") ?? defaultZone ?? (isAbsolute ? "UTC" : nil)
+            guard let name = keys["timeZone"]?.singleLine("the time zone") ?? defaultZone ?? (isAbsolute ? "UTC" : nil)
             else { return item.reportProblem("`timeZone` is missing", fix: TimeZoneParser.formatHint) }
             guard let zone = TimeZoneParser.zone(name) else {
-                return keys["timeZone"]?.reportProblem("is not a time zone", fix: TimeZoneParser.formatHint)
+                return keys["timeZone"]?.reportProblem("unknown time zone", fix: TimeZoneParser.formatHint)
             }
             guard let start, let end, let reason else { return nil }
             // A time without a zone stays as written, also in the hour that daylight saving time skips.
@@ -33,7 +33,7 @@ extension FreezeSettings {
             let from = localSeconds(start.start(in: .gmt), of: start)
             let until = localSeconds(end.end(in: .gmt), of: end)
             guard from < until else {
-                return keys["to"]?.reportProblem("is before `from`", fix: "check the year and the day")
+                return keys["to"]?.reportProblem("must not be earlier than `from`", fix: "check the year and the day")
             }
             return FreezeSettings(from: from, until: until, reason: reason, zone: name)
         }

@@ -37,13 +37,15 @@ extension HealthGateSettingsReader {
         let presentKinds = kinds.filter { keys[$0] != nil }
         guard presentKinds.count == 1, let kind = presentKinds.first, let value = keys[kind] else {
             return keys.node.reportProblem(
-                "a gate must have exactly one check",
+                "a gate must specify exactly one check type",
                 fix: "use one of \(kinds.joined(separator: ", "))"
             )
         }
         for (key, owners) in kindsByKey.sorted(by: { $0.key < $1.key }) where !owners.contains(kind) {
             if let extra = keys[key] {
-                return extra.reportProblem("applies only to \(SpellingSuggestion.list(owners, last: "or"))")
+                return extra.reportProblem(
+                    "this key applies only to gates of type \(SpellingSuggestion.list(owners, last: "or"))"
+                )
             }
         }
         switch kind {
@@ -65,7 +67,9 @@ extension HealthGateSettingsReader {
         }
         let below = keys["below"].flatMap(number)
         let above = keys["above"].flatMap(number)
-        guard below != nil || above != nil else { return keys.node.reportProblem("`below` or `above` is missing") }
+        guard below != nil || above != nil else {
+            return keys.node.reportProblem("a Prometheus gate needs a threshold: set `below` or `above`")
+        }
         return .prometheus(query: query, server: server, below: below, above: above)
     }
 
@@ -82,7 +86,9 @@ extension HealthGateSettingsReader {
         let limit = keys["below"].map(number) ?? HealthGateSettings.defaultMaxBurnRate
         let time = keys["over"].map { $0.duration(in: .seconds(1)...SLOSettings.maxWindow) } ?? .seconds(3600)
         guard let limit, let time else { return nil }
-        guard limit > 0 else { return keys["below"]?.reportProblem("\(limit) would keep the gate closed forever") }
+        guard limit > 0 else {
+            return keys["below"]?.reportProblem("a threshold of \(limit) would keep the gate closed forever")
+        }
         return .objective(name: name, below: limit, over: time)
     }
 }

@@ -20,7 +20,10 @@ enum HealthGateSettingsReader {
         guard let timeout, let stable else { return nil }
         guard stable < timeout else {
             return keys["stable"]?.reportProblem(
-                "the gate could never open within its `timeout` of \(DurationSyntax.format(timeout))",
+                """
+                `stable` must be shorter than the gate's `timeout` of \(DurationSyntax.format(timeout)), or the gate \
+                can never open
+                """,
                 fix: "set a longer `timeout` on this gate"
             )
         }
@@ -28,8 +31,10 @@ enum HealthGateSettingsReader {
         gate.via = keys["via"]?.singleLine("the node")
         if gate.via == HealthGateSettings.currentNodePlaceholder, gate.phases != [.nodes] {
             return keys["via"]?.reportProblem(
-                "the current node is available only to a gate that runs before a node returns to service",
-                fix: "at: [nodes]"
+                """
+                `via` refers to the node under maintenance, so this gate must be checked only per node
+                """,
+                fix: "set `at: [nodes]`"
             )
         }
         return gate
@@ -47,7 +52,7 @@ enum HealthGateSettingsReader {
         guard let text = value.singleLine("the address") else { return nil }
         let colon = text.lastIndex(of: ":")
         guard let colon, let port = Int(text[text.index(after: colon)...]), (1...65535).contains(port) else {
-            return value.reportProblem("`\(text)` is not an address", fix: "use host:port")
+            return value.reportProblem("`\(text)` is not a valid TCP address", fix: "use host:port")
         }
         return .tcp(host: String(text[..<colon]), port: port)
     }

@@ -34,7 +34,7 @@ enum HookSettingsReader {
         if node.hasMappingAsKey {
             return node.reportProblem("YAML parses `{{…}}` as a mapping here", fix: "quote the value")
         }
-        guard let entries = node.mapping(of: "the receiver's keys")?.entries else { return nil }
+        guard let entries = node.mapping(of: "the fields of the payload")?.entries else { return nil }
         let values = entries.map { ($0.name, template($0.value)) }
         if values.contains(where: { $0.1 == nil }) { return nil }
         return .object(Dictionary(values.compactMap { key, value in value.map { (key, $0) } }) { first, _ in first })

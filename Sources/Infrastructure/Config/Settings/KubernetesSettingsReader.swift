@@ -8,7 +8,7 @@ enum KubernetesSettingsReader {
         if !via.isEmpty, !endpoints.isEmpty {
             keys["endpoints"]?.reportProblem(
                 "cannot be combined with `via`",
-                fix: "keep only one of the two keys; with `via`, the node's kubeconfig sets the API server"
+                fix: "remove one of the two keys; with `via`, the API server address comes from the node's kubeconfig"
             )
         }
         var settings = KubernetesSettings(
@@ -27,8 +27,8 @@ enum KubernetesSettingsReader {
         guard let path = node.singleLine("the path") else { return nil }
         guard path.hasPrefix("/") else {
             return node.reportProblem(
-                "with `via`, the kubeconfig must be an absolute path on that node, not `\(path)`",
-                fix: "start the path with `/`, or remove it to use the defaults"
+                "when `via` is set, `kubeconfig` must be an absolute path on the node, not `\(path)`",
+                fix: "start the path with `/`, or remove `kubeconfig` to use the default paths"
             )
         }
         return path

@@ -83,7 +83,7 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
             if words.count > 2, !isMonthly {
                 throw Problem(
                     fix:
-                        "this could mean every few weeks or once a month: use `2nd Sat` for the second Saturday of each month"
+                        "the schedule is ambiguous, as it could mean every few weeks or once a month; for the second Saturday of each month, use `2nd Sat`"
                 )
             }
             words.removeFirst()
@@ -102,7 +102,7 @@ package struct MaintenanceWindowSettings: Hashable, Sendable {
         if !weeksOfMonth.isEmpty, days.count > 1 {
             throw Problem(
                 fix:
-                    "the second Sunday does not always follow the second Saturday: use a separate monthly window for each day"
+                    "a monthly window can name only one day of the week; add a separate window for each day"
             )
         }
     }

@@ -76,9 +76,4 @@ extension Settings {
             jump: matching.lazy.compactMap(\.jump).first ?? ifExplicit("jump", ssh.jumpHosts)
         )
     }
-
-    /// True if the step's scripts run with sudo for this login user.
-    package func usesSudo(step: PlaybookStep, user: String) -> Bool {
-        step.become && ssh.become == .sudo && user != "root"
-    }
 }

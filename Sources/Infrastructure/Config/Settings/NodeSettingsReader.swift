@@ -15,8 +15,8 @@ enum NodeSettingsReader {
         guard let match else { return nil }
         if case .name(let pattern) = match, pattern.hasWildcard {
             ssh["host"]?.reportProblem(
-                "every node matching `\(pattern)` would get the same host",
-                fix: "match a single name"
+                "every node matching `\(pattern)` would be reached at the same SSH host",
+                fix: "use an exact node name in `match`"
             )
         }
         let sshSettings = NodeSSHSettings(host: host, port: port, user: user, identity: identity, jump: jump)
@@ -29,11 +29,11 @@ enum NodeSettingsReader {
         case (let name?, nil): return name.singleLine("the name").map { .name(GlobPattern($0)) }
         case (nil, let label?):
             return label.selector().map { .label($0) }
-        case (nil, nil): return node.reportProblem("matches nothing", fix: "set `name` or `label`")
+        case (nil, nil): return node.reportProblem("no match criteria are set", fix: "set `name` or `label`")
         case (_?, _?):
             return node.reportProblem(
-                "has both `name` and `label`",
-                fix: "keep one, or use two entries to match either"
+                "`name` and `label` cannot both be set",
+                fix: "keep one, or use a separate entry for each"
             )
         }
     }

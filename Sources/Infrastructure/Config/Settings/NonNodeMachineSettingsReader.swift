@@ -9,7 +9,7 @@ enum NonNodeMachineSettingsReader {
             guard names.insert(machine.name).inserted else {
                 return node.reportProblem(
                     "duplicate machine `\(machine.name)`",
-                    fix: "give each a unique `name`"
+                    fix: "give each machine a unique `name`"
                 )
             }
             return machine

@@ -60,7 +60,7 @@ enum SLOSettingsReader {
     private static func wholeDays(_ node: YAMLValueWithLocation) -> Duration? {
         guard let length = node.duration(in: .seconds(86_400)...SLOSettings.maxWindow) else { return nil }
         guard length.milliseconds.isMultiple(of: 86_400_000) else {
-            return node.reportProblem("is not a whole number of days", fix: "use a value such as `30d`")
+            return node.reportProblem("must be a whole number of days", fix: "use a value such as `30d`")
         }
         return length
     }

@@ -15,8 +15,8 @@ struct ScheduledMaintenanceSettingsReader {
             }
             guard names.insert(entry.name).inserted else {
                 return node.reportProblem(
-                    "duplicate maintenance `\(entry.name)`",
-                    fix: "give each a unique `name`"
+                    "duplicate maintenance entry `\(entry.name)`",
+                    fix: "give each entry a unique `name`"
                 )
             }
             return entry
@@ -30,7 +30,7 @@ struct ScheduledMaintenanceSettingsReader {
         let file = playbook.split(separator: "/").last.map(String.init) ?? playbook
         let defaultName = String(file.prefix { $0 != "." })
         var entry = ScheduledMaintenanceSettings(
-            name: keys["name"]?.singleLine("a name") ?? defaultName,
+            name: keys["name"]?.singleLine("the name") ?? defaultName,
             playbook: playbook
         )
         entry.inputs = keys["inputs"]?.playbookInputs() ?? [:]
@@ -38,7 +38,7 @@ struct ScheduledMaintenanceSettingsReader {
         entry.selector = keys["selector"].flatMap { $0.selector() == nil ? nil : $0.scalarText }
         entry.windows = keys["windows"]?.windows(in: localZone) ?? []
         entry.maxOut = keys["maxOut"].flatMap {
-            $0.countOrPercent(zeroMeans: "no node could ever be taken out of service")
+            $0.countOrPercent(zeroMeans: "a limit of 0 would block every node")
         }
         if let choice = keys["onObstacle"]?.choice(ScheduledMaintenanceSettings.BlockedNodeAction.self) {
             entry.onObstacle = choice
@@ -48,17 +48,17 @@ struct ScheduledMaintenanceSettingsReader {
         let firstWindow = entry.windows.first ?? siteWindows.first
         if !entry.skippedDays.isEmpty, firstWindow?.lacksZone == true {
             keys["skip"]?.reportProblem(
-                "these dates have no time zone",
-                fix: "add a time zone to the window, such as `\(localZone.name)`"
+                "these dates use the maintenance window's time zone, but the window does not specify one",
+                fix: "add a time zone such as `\(localZone.name)` to the window"
             )
         }
         return entry
     }
 
     private func day(_ node: YAMLValueWithLocation) -> String? {
-        guard let text = node.singleLine("a day") else { return nil }
+        guard let text = node.singleLine("the date") else { return nil }
         guard text.count == 10, TypedTime(text) != nil else {
-            return node.reportProblem("is not a date", fix: "use the form 2027-01-02")
+            return node.reportProblem("invalid date", fix: "use the form 2027-01-02")
         }
         return text
     }

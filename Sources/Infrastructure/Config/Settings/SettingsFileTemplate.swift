@@ -43,7 +43,10 @@ package struct SettingsFileTemplate: Sendable {
                 "# `evenkeel help KEY` explains a key, and `evenkeel config check` validates this file.",
             ],
             [
-                "# The name in plans and reports. Change it before the first run: history is stored under it.",
+                """
+                # The cluster's name in plans and reports. Set it before the first run, because history is stored \
+                under this name.
+                """,
                 "cluster: \(Self.yamlScalar(name))",
             ], connectionLines, sshLines,
             nodeLines, machineLines, policyLines,
@@ -107,7 +110,10 @@ package struct SettingsFileTemplate: Sendable {
         }
         if !machines.isEmpty { return ["# External control plane hosts (not Kubernetes Nodes)."] + section(machines) }
         if unconfirmedMachines.isEmpty { return [] }
-        let advice = "# No Node has these addresses. If they are external hosts, uncomment the lines below."
+        let advice = """
+            # These addresses do not match any Kubernetes Node. If they are external control plane hosts, uncomment \
+            the lines below.
+            """
         return [advice] + section(unconfirmedMachines).map { "# \($0)" }
     }
 
@@ -120,7 +126,7 @@ package struct SettingsFileTemplate: Sendable {
         ]
         if nodeZones.count > 1 {
             lines += [
-                "  # Your nodes are in \(nodeZones.count) zones: \(nodeZones.joined(separator: ", ")). If true, only one zone at a time has nodes out of service.",
+                "  # Your nodes are in \(nodeZones.count) zones (\(nodeZones.joined(separator: ", "))). Set this to true to take nodes out of service in only one zone at a time.",
                 "  oneZoneAtATime: false",
             ]
         }

@@ -81,11 +81,11 @@ private enum SettingsReader {
         settings.deadMachines = deadMachines(document)
         settings.machines = document["machines"].map(NonNodeMachineSettingsReader.all) ?? []
         if !settings.machines.isEmpty, !others.isEmpty {
-            document["machines"]?.reportProblem("has no effect here: it applies only to Kubernetes", fix: "remove it")
+            document["machines"]?.reportProblem("this setting applies only to Kubernetes", fix: "remove it")
         }
         if settings.deadMachines != nil, !others.isEmpty {
             document["deadMachines"]?.reportProblem(
-                "has no effect here: it applies only to Kubernetes",
+                "this setting applies only to Kubernetes",
                 fix: "remove it"
             )
         }
@@ -110,12 +110,12 @@ private enum SettingsReader {
         )
         if settings.socket == nil { rejectEmpty(keys["via"], of: "managers", in: "swarm") }
         if settings.socket != nil, !settings.via.isEmpty {
-            keys["socket"]?.reportProblem("cannot be combined with `via`", fix: "keep one of them")
+            keys["socket"]?.reportProblem("cannot be combined with `via`", fix: "remove either `socket` or `via`")
         }
         if settings.isConfigured, kubernetes != KubernetesSettings() {
             document["swarm"]?.reportProblem(
-                "`kubernetes` names another cluster",
-                fix: "keep one of them, and use one config file per cluster"
+                "cannot be combined with `kubernetes`",
+                fix: "use a separate config file for each cluster"
             )
         }
         return settings
@@ -133,7 +133,7 @@ private enum SettingsReader {
         var orders = RemoteAgentSettings(
             site: keys["site"]?.singleLine("the site name"),
             source: keys["from"]?.singleLine("the directory or URL"),
-            branch: keys["branch"]?.singleLine("a branch") ?? defaults.branch,
+            branch: keys["branch"]?.singleLine("the branch") ?? defaults.branch,
             reportDestination: keys["reports"]?.singleLine("the directory or branch"),
             signersFile: keys["signers"]?.filePath(),
             requiredSignatures: keys["approvals"]?.integer(in: 1...20) ?? defaults.requiredSignatures,
@@ -148,9 +148,9 @@ private enum SettingsReader {
         orders.sendsMonthlyReports = keys["sendReports"]?.boolean() ?? false
         orders.sendsPlans = keys["sendPlans"]?.boolean() ?? false
         orders.sendsLogs = keys["sendLogs"]?.boolean() ?? false
-        if let node = keys["timeZone"], let name = node.singleLine("a time zone") {
+        if let node = keys["timeZone"], let name = node.singleLine("the time zone") {
             orders.timeZone = TimeZoneParser.zone(name)
-            if orders.timeZone == nil { node.reportProblem("is not a time zone", fix: TimeZoneParser.formatHint) }
+            if orders.timeZone == nil { node.reportProblem("unknown time zone", fix: TimeZoneParser.formatHint) }
         }
         return orders
     }
@@ -161,8 +161,8 @@ private enum SettingsReader {
         rejectEmpty(keys["hosts"], of: "hosts", in: "compose")
         if settings.isConfigured, kubernetes != KubernetesSettings() || document["swarm"] != nil {
             document["compose"]?.reportProblem(
-                "`kubernetes` or `swarm` names another cluster",
-                fix: "keep one of them, and use one config file per cluster"
+                "cannot be combined with `kubernetes` or `swarm`",
+                fix: "use a separate config file for each cluster"
             )
         }
         return settings
@@ -172,9 +172,9 @@ private enum SettingsReader {
         guard let keys = document["ecs"]?.fields() else { return ECSSettings() }
         let settings = ECSSettings(
             cluster: keys["cluster"]?.singleLine("the cluster name or ARN"),
-            region: keys["region"]?.singleLine("the region (such as eu-west-1)"),
-            profile: keys["profile"]?.singleLine("the profile from ~/.aws"),
-            endpoint: keys["endpoint"]?.singleLine("a URL")
+            region: keys["region"]?.singleLine("the region"),
+            profile: keys["profile"]?.singleLine("the AWS profile name"),
+            endpoint: keys["endpoint"]?.singleLine("the URL")
         )
         if !settings.isConfigured, settings != ECSSettings() {
             document["ecs"]?.reportProblem(
@@ -185,8 +185,8 @@ private enum SettingsReader {
         let others = kubernetes != KubernetesSettings() || document["swarm"] != nil || document["compose"] != nil
         if settings.isConfigured, others {
             document["ecs"]?.reportProblem(
-                "`kubernetes`, `swarm` or `compose` names another cluster",
-                fix: "keep one of them, and use one config file per cluster"
+                "cannot be combined with `kubernetes`, `swarm` or `compose`",
+                fix: "use a separate config file for each cluster"
             )
         }
         return settings
@@ -196,11 +196,14 @@ private enum SettingsReader {
         guard let keys = document["balancer"]?.fields() else { return nil }
         let via = keys["via"]?.oneOrMore(of: "machines") { $0.server() } ?? []
         let servers = keys["servers"]?.oneOrMore(of: "servers") {
-            $0.singleLine("BACKEND/SERVER, for example web/$HOST")
+            $0.singleLine("the BACKEND/SERVER name")
         }
         if let haproxy = keys["haproxy"] {
             for command in ["out", "idle", "in"] {
-                keys[command]?.reportProblem("`haproxy` replaces this command", fix: "keep one of them")
+                keys[command]?.reportProblem(
+                    "cannot be combined with `haproxy`",
+                    fix: "remove either this command or `haproxy`"
+                )
             }
             guard let socket = haproxy.filePath(), let servers else {
                 return haproxy.reportProblem(
@@ -212,8 +215,8 @@ private enum SettingsReader {
         }
         guard let out = keys["out"]?.text(), let back = keys["in"]?.text() else {
             return document["balancer"]?.reportProblem(
-                "`out` and `in` are missing",
-                fix: "set both commands, or `haproxy` and `servers`"
+                "both `out` and `in` are required",
+                fix: "set both commands, or use `haproxy` and `servers` instead"
             )
         }
         return LoadBalancerSettings(
@@ -235,7 +238,7 @@ private enum SettingsReader {
             guard names.insert(gate.name).inserted else {
                 return node.reportProblem(
                     "duplicate gate `\(gate.name)`",
-                    fix: "give each a unique `name`"
+                    fix: "give each gate a unique `name`"
                 )
             }
             return gate
@@ -264,14 +267,14 @@ private enum SettingsReader {
     }
 
     private static func probes(_ document: YAMLMapping) -> [AvailabilityProbeSettings] {
-        let entries = document["probes"]?.items(of: "entries with `workload` and what to check") ?? []
+        let entries = document["probes"]?.items(of: "entries with `workload` and a check type") ?? []
         var named: Set<[String]> = []
         return entries.compactMap { node in
             guard let probe = AvailabilityProbeSettingsReader.entry(node) else { return nil }
             guard named.insert([probe.workload, probe.name]).inserted else {
                 return node.reportProblem(
-                    "\(probe.workload) already has a probe `\(probe.name)`",
-                    fix: "give each a unique `name`"
+                    "\(probe.workload) already has a probe named `\(probe.name)`",
+                    fix: "give each probe a unique `name`"
                 )
             }
             return probe
@@ -291,7 +294,7 @@ private enum SettingsReader {
         ssh.sudoPasswordFile = keys["sudoPasswordFile"]?.filePath()
         if let timeout = keys["connectTimeout"]?.duration() { ssh.connectTimeout = timeout }
         if let key = keys["stagingFolder"], let folder = key.singleLine("the directory") {
-            if !folder.hasPrefix("/") { key.reportProblem("is not an absolute path", fix: "start it with /") }
+            if !folder.hasPrefix("/") { key.reportProblem("must be an absolute path", fix: "start it with /") }
             ssh.stagingFolder = folder
         }
         if let config = keys["config"]?.filePath() { ssh.config = config }
@@ -322,7 +325,7 @@ extension YAMLValueWithLocation {
         guard let text = singleLine("the window") else { return nil }
         let window: MaintenanceWindowSettings
         do { window = try MaintenanceWindowSettings(parsing: text, in: localZone) } catch {
-            return reportProblem("`\(text)` is not a maintenance window", fix: error.fix)
+            return reportProblem("`\(text)` is not a valid maintenance window", fix: error.fix)
         }
         guard TimeZoneParser.zone(window.zone) != nil else {
             return reportProblem(

@@ -48,7 +48,7 @@ extension YAMLValueWithLocation {
         let unknownEntries = written.filter { !known.contains($0.name) && nearest($0) == nil }
         if let first = unknownEntries.first, unknownEntries.count > Self.maxUnknownKeys {
             return first.key.reportProblem(
-                "`\(first.name)` and \(unknownEntries.count - 1) other keys are unknown: is this the right file?",
+                "`\(first.name)` and \(unknownEntries.count - 1) other keys are unknown, so this may be the wrong file",
                 fix: "valid keys: \(known.joined(separator: ", "))"
             )
         }
@@ -79,7 +79,7 @@ extension YAMLValueWithLocation {
                 continue
             }
             guard names.insert(name).inserted else {
-                key.reportProblem("duplicate key `\(name)`", fix: "keep one")
+                key.reportProblem("duplicate key `\(name)`", fix: "remove one of them")
                 continue
             }
             let child = path.isEmpty ? name : "\(path).\(name)"

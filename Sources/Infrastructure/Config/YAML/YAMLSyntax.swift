@@ -18,8 +18,8 @@ extension YAMLDiagnosticCollector {
         case .duplicatedKeysInMapping(let keys, let context):
             let names = keys.map { "`\($0)`" }.joined(separator: ", ")
             let mark = context.mark
-            let message = "\(names) repeated in one mapping, first defined here"
-            add(message, fix: "keep one", line: mark.line, column: mark.column)
+            let message = "duplicate key \(names), defined here and again further down"
+            add(message, fix: "merge the definitions, or remove one", line: mark.line, column: mark.column)
         default:
             add(error.problem, line: error.line ?? 1, column: error.column ?? 1)
         }
@@ -41,7 +41,7 @@ extension YAMLDiagnosticCollector {
             let fix = "replace it with a regular space"
             return add("not valid YAML: found a non-breaking space", fix: fix, line: mark.line, column: column + 1)
         }
-        let origin = began.map { "\($0.text) starting on line \($0.mark.line), " } ?? ""
+        let origin = began.map { "\($0.text) at line \($0.mark.line), " } ?? ""
         let fix = hint(forCharacter: sign(mark)) ?? began.flatMap { hint(forCharacter: sign($0.mark)) }
         add("not valid YAML: \(origin)\(problem)", fix: fix, line: mark.line, column: mark.column)
     }
@@ -50,7 +50,7 @@ extension YAMLDiagnosticCollector {
     private func hint(forCharacter: Character?) -> String? {
         switch forCharacter {
         case ":": "quote values that contain `: `, and check the indentation"
-        case "@", "`", "%", "!", "*", "&": "quote values that start with a special character"
+        case "@", "`", "%", "!", "*", "&": "put the value in quotes, because it starts with a special character"
         default: nil
         }
     }

@@ -11,7 +11,9 @@ extension YAMLValueWithLocation {
         guard tag.isEmpty || tag.hasPrefix("tag:yaml.org,2002:") else {
             return reportProblem("`\(tag)` is parsed as a YAML tag", fix: "quote the value")
         }
-        guard !scalar.string.unicodeScalars.contains("\0") else { return reportProblem("contains a NUL character") }
+        guard !scalar.string.unicodeScalars.contains("\0") else {
+            return reportProblem("the value contains a NUL character")
+        }
         return scalar.string
     }
 
@@ -60,8 +62,8 @@ extension YAMLValueWithLocation {
     func durationOrZero() -> Duration? { duration(in: .zero...DurationSyntax.maxDuration) }
 
     func time() -> TypedTime? {
-        singleLine("a date").flatMap {
-            TypedTime($0) ?? reportProblem("is not a date", fix: "use the form \(TypedTime.examples)")
+        singleLine("the date").flatMap {
+            TypedTime($0) ?? reportProblem("invalid date", fix: "use the form \(TypedTime.examples)")
         }
     }
 
@@ -129,7 +131,7 @@ extension YAMLValueWithLocation {
     func playbookInputs() -> [String: String] {
         var inputs: [String: String] = [:]
         for input in mapping(of: "the playbook's inputs")?.entries ?? [] {
-            inputs[input.name] = input.value.scalarText == "" ? "" : input.value.singleLine("a value")
+            inputs[input.name] = input.value.scalarText == "" ? "" : input.value.singleLine("the value")
         }
         return inputs
     }

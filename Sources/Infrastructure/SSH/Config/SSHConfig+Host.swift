@@ -129,7 +129,7 @@ extension SSHConfigResolver {
         resolved.unsupportedOptionWarnings = unsupported.filter {
             !SSHConfigValueType.neutralValues.contains($0.values.first?.lowercased() ?? "none")
         }.map { setting in
-            (setting.location.map { "\($0): " } ?? "") + "\(setting.keyword) is not supported and is ignored"
+            (setting.location.map { "\($0): " } ?? "") + "Evenkeel ignores the unsupported option \(setting.keyword)"
         }
         return resolved
     }

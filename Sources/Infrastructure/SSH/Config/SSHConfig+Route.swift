@@ -28,8 +28,8 @@ extension SSHConfig {
         let visited = ProxyJumpLoopDetectionKey(name: host.name, port: host.port, user: host.user, proxy: host.proxy)
         if passed.contains(visited) {
             let names = (passed.drop { $0 != visited } + [visited]).map(\.name).joined(separator: " through ")
-            let fix = "add `ProxyJump none` in a `Host \(host.name)` block above the others"
-            throw SSHConfigError(location: nil, text: "ProxyJump loop in the ssh config (\(names)): \(fix)")
+            let fix = "add a `Host \(host.name)` block with `ProxyJump none` above the other Host blocks"
+            throw SSHConfigError(location: nil, text: "the ssh config has a ProxyJump loop (\(names)): \(fix)")
         }
         let jump: ResolvedSSHHost
         switch host.proxy {
@@ -50,7 +50,7 @@ extension SSHConfig {
     /// own proxy settings.
     private func lastJumpHost(of list: String) throws(SSHConfigError) -> ResolvedSSHHost {
         guard let server = SSHJumpHost.parseList(list)?.last else {
-            throw SSHConfigError(location: nil, text: "ProxyJump \(list): not a valid server: use [USER@]HOST[:PORT]")
+            throw SSHConfigError(location: nil, text: "invalid ProxyJump value `\(list)`: use [USER@]HOST[:PORT]")
         }
         let others = list.split(separator: ",").dropLast().map(String.init)
         var settings: [SSHConfigSetting] = others.isEmpty ? [] : [.jumps(others)]

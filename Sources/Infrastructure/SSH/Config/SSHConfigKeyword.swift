@@ -63,14 +63,16 @@ enum SSHConfigValueType: Sendable {
             return nil
         case .word, .choice, .number, .port, .time:
             guard let word = words.first, !word.isEmpty else { return "has no value" }
-            return words.count == 1 ? validationError(about: word) : "takes a single value: quote it"
+            return words.count == 1
+                ? validationError(about: word) : "takes a single value (quote it if it contains spaces)"
         }
     }
 
     private func validationError(about word: String) -> String? {
         switch self {
         case .choice(let choices):
-            choices.contains(word.lowercased()) ? nil : "takes \(choices.joined(separator: ", ")), not `\(word)`"
+            choices.contains(word.lowercased())
+                ? nil : "must be one of \(choices.joined(separator: ", ")), not `\(word)`"
         case .number: Int32(word).map { $0 >= 0 } == true ? nil : "takes a number, not `\(word)`"
         case .port: Int(word).map { (1...65_535).contains($0) } == true ? nil : "takes a port from 1 to 65535"
         case .time: word == "none" || Self.seconds(word) != nil ? nil : "takes a duration such as 10s, not `\(word)`"

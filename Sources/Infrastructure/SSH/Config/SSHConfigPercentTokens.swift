@@ -66,7 +66,7 @@ struct SSHConfigPercentTokens: Sendable, Equatable {
             } else if character == "%" {
                 let letter = rest.popFirst() ?? " "
                 guard let value = letter == "%" ? "%" : token(letter) else {
-                    throw expansionError(text, "unknown token `%\(letter)`: use %% for a percent sign")
+                    throw expansionError(text, "unknown token `%\(letter)` (use %% for a literal percent sign)")
                 }
                 result += value
             } else {

@@ -24,7 +24,10 @@ struct SSHConfigReader {
         guard let text = environment.contents(path) else { return [] }
         if !isNamed, isUserConfig || depth > 0, !environment.hasSafePermissions(path) {
             let fix = "use chown and chmod to make it writable only by you and root"
-            throw SSHConfigError(location: nil, text: "\(path) is writable by others, so `ssh` rejects it: \(fix)")
+            throw SSHConfigError(
+                location: nil,
+                text: "`ssh` rejects \(path) because other users can write to it: \(fix)"
+            )
         }
         var statements: [SSHConfigStatement] = []
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -133,7 +136,7 @@ struct SSHConfigReader {
         guard depth < Self.maxIncludeDepth else {
             throw SSHConfigError(
                 location: location,
-                text: "Include is nested more than \(Self.maxIncludeDepth) files deep: check for a loop"
+                text: "Include directives are nested more than \(Self.maxIncludeDepth) levels deep: check for a loop"
             )
         }
         var files: [[SSHConfigStatement]] = []

@@ -26,7 +26,10 @@ extension SSHConfigResolver {
         }
         if isOn(.canonicalizeFallbackLocal) == false {
             let fix = "fix CanonicalDomains, or enable CanonicalizeFallbackLocal"
-            throw SSHConfigError(location: nil, text: "\(host): not found in any of the ssh config's domains: \(fix)")
+            throw SSHConfigError(
+                location: nil,
+                text: "cannot resolve \(host) in any of the ssh config's canonical domains: \(fix)"
+            )
         }
         return followingCNAME(host)
     }

@@ -96,10 +96,10 @@ struct SSHConfigResolver {
     private func checkIgnored(_ keyword: String, _ location: SSHConfigLocation) throws(SSHConfigError) {
         let ignored = first(.ignoreUnknown).map { SSHConfigPatternList(list: $0, ignoresCase: true) }
         if ignored?.matches(keyword) == true { return }
-        let fix = "fix it, or list it in an earlier IgnoreUnknown line"
+        let fix = "correct the option, or list it in an earlier IgnoreUnknown line"
         throw SSHConfigError(
             location: location,
-            text: "unknown option `\(keyword)`, so ssh rejects this file: \(fix)"
+            text: "`ssh` rejects this file because of the unknown option `\(keyword)`: \(fix)"
         )
     }
 

@@ -56,7 +56,7 @@ struct SSHMatchCriterion: Sendable {
         case "all":
             let next = line.nextWord() ?? ""
             if count <= 1, next.isEmpty || next.hasPrefix("#") { return .all }
-            throw ParseError(text: "Match all must appear alone, or after `final` or `canonical`")
+            throw ParseError(text: "`Match all` must appear alone, or after `final` or `canonical`")
         case "final": return .final
         case "canonical": return .canonical
         default: break
@@ -64,7 +64,7 @@ struct SSHMatchCriterion: Sendable {
         let value = line.nextWord()
         guard let value, !value.isEmpty || mayBeEmpty.contains(name), !value.hasPrefix("#") else {
             if !namesWithValue.contains(name) { return .unknown(name) }
-            throw ParseError(text: "Match \(name) has no value")
+            throw ParseError(text: "`Match \(name)` has no value")
         }
         switch name {
         case "host": return .host(SSHConfigPatternList(list: value, ignoresCase: true))
@@ -95,10 +95,10 @@ extension SSHMatchCriterion.Kind {
     var undecidableReason: String {
         switch self {
         case .unknown(let name):
-            "Match \(name) is unknown, and the block may apply here: use "
-                + "\(SSHMatchCriterion.namesWithValue.joined(separator: ", ")), final or all"
-        case .version: "Match version requires ssh, which is not installed: install ssh, or remove the line"
-        default: "Match localnetwork takes networks such as 10.0.0.0/8: fix the value"
+            "unknown Match criterion `\(name)`: use \(SSHMatchCriterion.namesWithValue.joined(separator: ", ")), "
+                + "final or all"
+        case .version: "`Match version` requires ssh, which is not installed: install ssh, or remove the line"
+        default: "`Match localnetwork` has an invalid value: use a network such as 10.0.0.0/8"
         }
     }
 }

@@ -23,7 +23,7 @@ final class LibSSH2Session: SSHChannelProvider {
     ///     a key type.
     init(_ knownKeys: KnownHostKeyTypes, hasNoFallback: Bool = true) throws(SSHError) {
         guard LibSSH2.initResult == 0 else {
-            throw .libraryUnavailable(reason: "initialization failed, code \(LibSSH2.initResult)")
+            throw .libraryUnavailable(reason: "initialization failed with code \(LibSSH2.initResult)")
         }
         let context = Unmanaged.passUnretained(buffers).toOpaque()
         let raw =

@@ -175,6 +175,9 @@ struct SSHDialer<User: SSHTransportDelegate>: Sendable {
     private func mapError(_ error: NIOConnectionError) -> any Error {
         if let last = error.connectionErrors.last { return mapError(last.error) }
         let resolver = error.dnsAError ?? error.dnsAAAAError
-        return SSHError.unreachable(endpoint, reason: resolver.map { _ in "the name does not resolve" } ?? "no address")
+        return SSHError.unreachable(
+            endpoint,
+            reason: resolver.map { _ in "the name does not resolve" } ?? "no address found for the host"
+        )
     }
 }

@@ -87,7 +87,7 @@ enum SSHAlgorithmKind: Int, CaseIterable {
     /// The name for error messages, and the sshd_config keyword that configures this kind.
     var text: (name: String, keyword: String) {
         switch self {
-        case .keyExchange: ("key exchange", "KexAlgorithms")
+        case .keyExchange: ("key exchange algorithm", "KexAlgorithms")
         case .hostKey: ("host key algorithm", "HostKeyAlgorithms")
         case .cipherToServer, .cipherToClient: ("cipher", "Ciphers")
         case .macToServer, .macToClient: ("MAC", "MACs")

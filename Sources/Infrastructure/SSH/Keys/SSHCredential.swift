@@ -36,7 +36,7 @@ struct LoadedSSHCredentials: Sendable {
                 if let certificate = SSHUserCertificate(path: path) {
                     certificates.append(certificate)
                 } else {
-                    notes.append("no certificate (\(path))")
+                    notes.append("an unreadable certificate (\(path))")
                 }
             case .privateKeyFile(let path, let passphrase):
                 do { keys.append(try SSHPrivateKeyCache.shared.key(at: path, passphrase: passphrase)) } catch {
@@ -49,7 +49,7 @@ struct LoadedSSHCredentials: Sendable {
             }
         }
         if agents.isEmpty, keys.isEmpty, securityKeyFiles.isEmpty, let first = failures.first { throw first }
-        notes += securityKeyFiles.map { "security key (\($0), which requires the ssh binary)" }
-        notes += failures.map { "no key (\($0))" }
+        notes += securityKeyFiles.map { "the security key \($0), which works only with the OpenSSH `ssh` client" }
+        notes += failures.map { "an unusable key (\($0))" }
     }
 }

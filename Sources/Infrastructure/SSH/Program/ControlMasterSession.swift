@@ -72,7 +72,7 @@ final class ControlMasterSession: SSHChannelProvider {
     }
 
     private static func lost(_ reason: String) -> LibSSH2Error {
-        LibSSH2Error(code: LIBSSH2_ERROR_SOCKET_DISCONNECT, message: "the ControlMaster does not respond: \(reason)")
+        LibSSH2Error(code: LIBSSH2_ERROR_SOCKET_DISCONNECT, message: "the ControlMaster is not responding (\(reason))")
     }
 
     /// Asks whether the master still runs. Returns the number for ``hasAnswered(aliveCheck:)``.

@@ -28,7 +28,7 @@ package struct LogDestination: Sendable {
         guard descriptor >= 0 else {
             let reason = String(cString: strerror(errno))
             throw UserError(
-                "cannot write --log-file \(file) (\(reason)): choose a file in a writable directory",
+                "cannot write to the log file \(file) (\(reason)): set --log-file to a path in a writable directory",
                 isUsageError: true
             )
         }

@@ -21,7 +21,7 @@ package struct YAMLReader {
         var reader = try YAMLReader(text)
         let document = try reader.next()
         if let second = try reader.next() {
-            throw YAMLSyntaxError("a second document begins here, but only one is allowed", at: second.mark)
+            throw YAMLSyntaxError("found a second YAML document, but only one is allowed", at: second.mark)
         }
         return document
     }

@@ -23,7 +23,7 @@ package struct YAMLSyntaxError: Error {
             self.init(problem, at: mark)
         case .duplicatedKeysInMapping(let keys, let context):
             self.init("duplicate key \(keys.joined(separator: ", "))", at: context.mark)
-        default: self.init("it cannot be parsed", at: nil)
+        default: self.init("the document cannot be parsed", at: nil)
         }
         cause = error as? YamlError
     }

@@ -99,7 +99,7 @@ package final class LeaseWriteGuard: Sendable {
     /// - Parameter holder: the new holder; empty if the Lease is free now.
     package static func lossMessage(to holder: String) -> String {
         let cause =
-            holder.isEmpty ? "the cluster lock was forcibly released" : "the cluster was taken over by \(holder)"
+            holder.isEmpty ? "the cluster lock was forcibly released" : "the cluster lock was taken over by \(holder)"
         return "\(cause), so this run stopped immediately and made no further changes"
     }
 }

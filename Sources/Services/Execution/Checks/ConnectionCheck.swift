@@ -55,7 +55,9 @@ actor ConnectionCheck: RunPart {
             }
         } else if connections != nil {
             let reason: LocalizableMessage =
-                "none of the pods on \(name) are visible over SSH, or the node has no perl, python3 or curl"
+                """
+                this check needs perl, python3 or curl on \(name), and an SSH session that can see the pods' processes
+                """
             try await skip(.connectionsInUse, on: name, because: reason)
         }
         guard baseline != run.recorded.nodeBaselines[name] ?? NodeBaseline() else { return }
@@ -121,7 +123,7 @@ actor ConnectionCheck: RunPart {
             machinePaths[name] = (around, paths)
         }
         if around.peers.isEmpty, run.cluster?.snapshot.onlyNode == nil {
-            try await skip(.connectionsInUse, on: name, because: "no other node could test connections to \(name)")
+            try await skip(.connectionsInUse, on: name, because: "no other node could test connectivity to \(name)")
         }
         guard hasProbePod else { return paths }
         let own = try await workingPodPaths(of: node, inUse, around, connections)
@@ -176,7 +178,7 @@ actor ConnectionCheck: RunPart {
         let api = await connections.serviceTargets().api
         let all = recorded.nodeBaselines[name]?.paths ?? recorded.baseline?.earlierPaths(of: name, api: api) ?? []
         if all.isEmpty, recorded.nodeBaselines[name] == nil {
-            try await skip(.connectionsInUse, on: name, because: "cannot read the baseline of \(name)")
+            try await skip(.connectionsInUse, on: name, because: "cannot read the pre-maintenance baseline of \(name)")
         }
         // The first comparison of the machine has the other paths. A later test of the node has only this one.
         let paths = all.filter { $0.needsProbePod || !recorded.machinesToCompare.contains(name) }

@@ -40,7 +40,7 @@ actor DataOwnerCheck: RunPart {
     /// Returns which owner is not as healthy as before the run. An owner whose pods are all gone does not count.
     func problemAtEnd() async throws -> LocalizableMessage? {
         guard let api = control.ownerHealth else { return nil }
-        guard let cluster = run.cluster else { return "cannot read the cluster right now" }
+        guard let cluster = run.cluster else { return "the cluster state cannot be read right now" }
         var reader = OwnerHealthReader(api)
         var bad: [String] = []
         for owner in cluster.snapshot.nodesByDataOwner.keys.sorted() where run.recorded.ownerHealthBefore.has(owner) {
@@ -48,7 +48,9 @@ actor DataOwnerCheck: RunPart {
             bad += try await reader.cells(of: owner).filter(\.isBad).map(\.text)
         }
         if !bad.isEmpty {
-            report(.notice("still unhealthy, as before the run: \(LocalizableMessage.list(bad, limit: 3))"))
+            report(
+                .notice("still unhealthy, as before the run: \(LocalizableMessage.list(bad, limit: 3))")
+            )
         }
         return nil
     }
@@ -99,8 +101,9 @@ actor DataOwnerCheck: RunPart {
         guard let first = named.first else { return }
         report(
             .notice(
-                "cannot read the health of \(LocalizableMessage.list(named.map(\.description))), so a Ready pod "
-                    + "counts as recovered: apply docs/rbac-owner-health.yaml, or add a gate to the config: \(first.suggestedGate)"
+                "cannot read the health status of \(LocalizableMessage.list(named.map(\.description))), so only pod "
+                    + "readiness is checked. To grant read access, apply docs/rbac-owner-health.yaml. Alternatively, "
+                    + "check the status with kubectl by adding this gate to the config: \(first.suggestedGate)"
             )
         )
     }

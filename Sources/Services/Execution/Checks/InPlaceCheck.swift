@@ -8,7 +8,7 @@ actor InPlaceCheck: RunPart {
     unowned let executor: RunExecutor
     private let probePods: ProbePodCheck
 
-    private static let withoutLogin = InPlaceObstacle(.unknown, "the run does not log in to the node")
+    private static let withoutLogin = InPlaceObstacle(.unknown, "this run has no SSH access to inspect the node")
 
     init(_ executor: RunExecutor, probePods: ProbePodCheck) {
         self.executor = executor
@@ -38,7 +38,10 @@ actor InPlaceCheck: RunPart {
 
     private func obstacleToWitness(on node: String) async throws -> InPlaceObstacle? {
         let effect = RunEffect.startWitness(node: node)
-        let missing = InPlaceObstacle(.unknown, "no probe pod is connected to the API server")
+        let missing = InPlaceObstacle(
+            .unknown,
+            "the probe pod that watches for network disruption during the update was not available"
+        )
         do {
             guard let api = InPlaceVerdict.witnessTarget(of: node, in: run),
                 case .created(let pod) = try await probePods.start(on: node, for: effect),

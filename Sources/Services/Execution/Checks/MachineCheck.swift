@@ -53,7 +53,9 @@ actor MachineCheck: ReturnCheck {
             try await skip(
                 .machine,
                 on: name,
-                because: "\(name) has no systemd, or the SSH user has no writable directory"
+                because: """
+                    \(name) has either no systemd or no directory that the SSH user can write to
+                    """
             )
         }
         return false
@@ -88,7 +90,7 @@ actor MachineCheck: ReturnCheck {
             )
         } catch { try enforce(.unreadable(error), on: name) }
         if case .compared = facts { return }
-        try await skip(.machine, on: name, because: "cannot read the baseline of \(name)")
+        try await skip(.machine, on: name, because: "cannot read the pre-maintenance baseline of \(name)")
     }
 
     func requireNewLogin(on name: String) async throws {

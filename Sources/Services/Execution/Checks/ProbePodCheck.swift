@@ -40,7 +40,11 @@ actor ProbePodCheck: RunPart {
 
     func delete(_ pod: PodID, on node: String) async throws {
         do { try await checks.probePods?.deleteProbePod(pod) } catch let error as ClusterAPIError {
-            report(.notice("\(node): probe pod \(pod) was left behind and will exit within an hour: \(error)"))
+            report(
+                .notice(
+                    "\(node): could not delete the probe pod \(pod) (it will exit on its own within an hour): \(error)"
+                )
+            )
         }
     }
 

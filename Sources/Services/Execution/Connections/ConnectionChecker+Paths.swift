@@ -89,7 +89,9 @@ extension ConnectionChecker {
             } else if own.count < sources.count {
                 comparison.unanswered.append(path)
             } else {
-                comparison.notCompared.append((path, "\(path.title) could not be tested for \(places.node.name)"))
+                comparison.notCompared.append(
+                    (path, "\(path.title) could not be tested after the maintenance of \(places.node.name)")
+                )
             }
         }
         let doubtful = comparison.losses.map(\.path).filter(\.worksElsewhere)
@@ -100,7 +102,9 @@ extension ConnectionChecker {
         )
         for path in doubtful where controls[path] == false {
             comparison.losses.removeAll { $0.path == path }
-            comparison.notCompared.append((path, "\(path.title) also failed for other nodes"))
+            comparison.notCompared.append(
+                (path, "\(path.title) fails from other nodes as well, so it cannot be used to test this node")
+            )
         }
         comparison.notCompared.removeAll { working.contains($0.path.subject) }
         return comparison

@@ -32,7 +32,7 @@ package actor ConnectionChecker {
         var httpStatus: Int?
     }
 
-    static let noPodNetwork: LocalizableMessage = "this check is Kubernetes-only"
+    static let noPodNetwork: LocalizableMessage = "this check is supported only on Kubernetes"
     private static let maxPortsOfPod = 4
 
     /// Nil if the orchestrator does not tell the addresses of pods.

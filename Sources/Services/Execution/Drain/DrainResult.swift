@@ -40,9 +40,8 @@ package struct DrainResult: Encodable, Sendable {
     package func summary(uncordonCommand command: String) -> String {
         let deleted =
             podsDeleted.isEmpty
-            ? "" : ", \(podsDeleted.count) of them deleted under waivers, bypassing their \(terms.limit)s"
+            ? "" : ", including \(podsDeleted.count) deleted under a waiver that bypasses \(terms.limit)s"
         let pods = "\(podsGone.count.counted(terms.pod)) \(terms.evicted)"
-        return "\(node) is drained and stays \(terms.closed): \(pods)\(deleted). "
-            + "Uncordon it with: \(command)"
+        return "\(node) is drained and remains \(terms.closed) (\(pods)\(deleted)). Uncordon it with: \(command)"
     }
 }

@@ -7,7 +7,6 @@ import Rollout
 /// cordoned afterwards.
 struct ManualDrainClusterClient: ClusterMaintenanceAPI {
     let base: any ClusterMaintenanceAPI
-    let node: String
     /// The user who is recorded as having cordoned the node.
     let user: String
     /// True if the node was cordoned before the drain.

@@ -68,12 +68,7 @@ package struct NodeDrain: Sendable {
         setup.nodeCommands = commands
         return RunExecutor(
             setup,
-            control: ManualDrainClusterClient(
-                base: control,
-                node: node,
-                user: record.startedBy,
-                wasCordoned: wasCordoned
-            ),
+            control: ManualDrainClusterClient(base: control, user: record.startedBy, wasCordoned: wasCordoned),
             shell: shell,
             journal: journal,
             time: time,

@@ -103,7 +103,8 @@ package struct PoweredOffNodeDrain: Sendable {
         let what =
             left.isEmpty ? "\(volumes.counted("volume")) still attached" : "\(left.count.counted("pod")) left: \(names)"
         return PoweredOffNodeDrainError(
-            description: "\(what); \(node.name) stays cordoned, and the out-of-service taint was removed"
+            description:
+                "the drain stopped with \(what); \(node.name) stays cordoned, and its out-of-service taint was removed"
         )
     }
 }
@@ -129,8 +130,8 @@ package struct PoweredOffNodeDrainResult: Encodable, Sendable {
     package var text: String {
         let end =
             isDeleted
-            ? "its Node object was deleted; copy its labels and taints to a replacement with `evenkeel copy-node-metadata`"
-            : "it stays cordoned: run `evenkeel uncordon \(node)` once its machine is back up"
+            ? "the Node object was deleted. To copy its labels and taints to a replacement, use `evenkeel copy-node-metadata`"
+            : "the node stays cordoned. Run `evenkeel uncordon \(node)` once the machine is back up"
         return "\(node) is powered off (\(proof)): \(podsRemoved.count.counted("pod")) removed; \(end)"
     }
 }

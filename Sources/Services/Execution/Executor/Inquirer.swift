@@ -71,7 +71,10 @@ actor Inquirer: RunPart {
         let state: LocalizableMessage =
             nodes.count == 1
             ? "\(first) is not back in service yet" : "\(nodes.joined(separator: ", ")) are not back in service yet"
-        return "\(state): wait for the next run, or use `evenkeel uncordon \(first)`"
+        return """
+            \(state). The next run will complete the return to service automatically; to do it now, start with \
+            `evenkeel uncordon \(first)`
+            """
     }
 
     /// Waits until the uncordoned nodes accept pods again.

@@ -21,7 +21,7 @@ actor KernelWorker: RunPart {
         guard let job = setup.jobs[node], let first = job.steps.first, let machines = checks.machines else {
             return KernelVerdict.events(after: .unknownWork, ofAheadOn: node)
         }
-        let step = PlaybookStep(name: "install the kernel ahead", run: job.installAhead, timeout: first.timeout)
+        let step = PlaybookStep(name: "pre-install the kernel", run: job.installAhead, timeout: first.timeout)
         return try await guards.supervise(node) { [guards, preparer] in
             try await guards.makeStepGuard(for: "ahead", step: 0, on: node, isInService: true).waitForPermission()
             _ = try await guards.requireMachine(of: job)

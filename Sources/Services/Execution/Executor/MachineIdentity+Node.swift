@@ -9,8 +9,8 @@ struct SSHAddressMismatchError: Error, CustomStringConvertible {
     var answeringNode: String?
 
     var description: String {
-        "the boot ID shows that the machine at \(host) is not \(node)\(answeringNode.map { " but \($0)" } ?? ""): fix "
-            + "the address of \(node) in the config or in ~/.ssh/config"
+        "according to its boot ID, the machine at \(host) is not \(node)\(answeringNode.map { " but \($0)" } ?? ""); "
+            + "fix the address of \(node) in the config or in ~/.ssh/config"
     }
 }
 

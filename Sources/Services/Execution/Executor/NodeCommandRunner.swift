@@ -33,7 +33,7 @@ actor NodeCommandRunner: RunPart {
         } else if run.recorded.nodeCommands[node]?.needsAfterReturn == true {
             report?.outcome = .failed
             report?.failure =
-                "the command was configured when the run started, but is missing now: set `nodeCommands.afterReturn`"
+                "`nodeCommands.afterReturn` was removed from the config after the run started; add it back"
         }
         return report.map { [.afterReturnFinished(node: node, report: $0, isCordoned: isCordoned)] } ?? []
     }
@@ -68,7 +68,12 @@ actor NodeCommandRunner: RunPart {
         } catch is PlaybookStepSkippedError {
             return nil
         } catch is PlaybookStepRefusedError {
-            return failed("not started, because the Lease could not be confirmed")
+            return failed(
+                """
+                Evenkeel did not start it, because the run could not confirm that it still holds the cluster lock (a \
+                Lease)
+                """
+            )
         } catch let error as SupersededByNewerRunError {
             do {
                 return try await guards.takeLargerToken(on: node) ? nil : failed("\(error)")

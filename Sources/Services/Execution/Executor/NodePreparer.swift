@@ -76,7 +76,7 @@ actor NodePreparer: RunPart {
         hasReportedPreparation = true
         report(
             .notice(
-                "evenkeel: preparing \(run.spec.nodesToPrepare.count.counted("node")) before taking any out of service"
+                "evenkeel: preparing \(run.spec.nodesToPrepare.count.counted("node")) before the first cordon"
             )
         )
     }

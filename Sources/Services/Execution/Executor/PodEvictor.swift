@@ -131,10 +131,13 @@ extension StartFirstShortcoming {
         switch self {
         case .stoppedInService(let reason):
             .notice(
-                "\(pod) is stopping while still in its Service, so requests may fail: \(reason); a 5-second preStop "
-                    + "sleep prevents this"
+                "requests to \(pod) may fail while it shuts down. Evenkeel did not remove the pod from its Service "
+                    + "first, because \(reason). Add a 5-second preStop sleep to avoid failed requests"
             )
-        case .evicted(let reason): .notice("evicting \(pod), because its replacement cannot start first: \(reason)")
+        case .evicted(let reason):
+            .notice(
+                "falling back to evicting \(pod), because a replacement pod could not be started beforehand: \(reason)"
+            )
         }
     }
 }

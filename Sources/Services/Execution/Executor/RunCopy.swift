@@ -51,7 +51,7 @@ actor RunCopy: RunPart {
             return
         }
         if state.endedRuns.contains(setup.run.id), !state.isWritten(by: setup.holder) {
-            throw FatalRunError.takenOver(by: "another machine, where it ended", at: nil)
+            throw FatalRunError.takenOver(by: "another host that is no longer running it", at: nil)
         }
         guard state.run.id == setup.run.id else { return }
         guard state.isWritten(by: setup.holder) else {
@@ -78,7 +78,7 @@ actor RunCopy: RunPart {
         } catch let error as ClusterAPIError {
             report(
                 .notice(
-                    "cannot store the run state in the cluster, so no other machine can take over: \(error)"
+                    "cannot store the run state in the cluster, so no other host can take over the run: \(error)"
                 )
             )
         }
@@ -119,13 +119,20 @@ actor RunCopy: RunPart {
             // again after a later event.
             report(
                 .notice(
-                    "cannot update the run state in the cluster, so no other machine can take over for now. The run "
-                        + "continues and will retry on later events: \(reason)"
+                    "cannot update the run state in the cluster, so no other host can take over for now. The run "
+                        + "continues and will retry the update (error: \(reason))"
                 )
             )
         } catch let error as ClusterAPIError {
             self.writer = nil
-            report(.notice("the run state is no longer stored in the cluster: \(error)"))
+            report(
+                .notice(
+                    """
+                    stopped saving the run state to the cluster (\(error)); the run continues, but another host may not \
+                    be able to take it over
+                    """
+                )
+            )
         }
     }
 }

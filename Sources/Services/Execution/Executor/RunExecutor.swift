@@ -78,7 +78,7 @@ package actor RunExecutor {
             try await beginSession(isNew: past.isEmpty)
             let conclusion = try await runMainLoop()
             do { try await releaseLease() } catch let error as ClusterAPIError {
-                ports.report(.notice("could not release the Lease, so it is left to expire: \(error)"))
+                ports.report(.notice("could not release the Lease, so it will expire on its own: \(error)"))
             }
             return conclusion
         } catch let error as FatalRunError {
@@ -108,8 +108,9 @@ package actor RunExecutor {
         if steady.ahead <= .seconds(60) { return }
         ports.report(
             .notice(
-                "the clock is \(DurationFormatter.text(steady.ahead)) behind this run's last entry, so new entries "
-                    + "continue from that timestamp; maintenance windows still follow the clock"
+                "the system clock is \(DurationFormatter.text(steady.ahead)) earlier than this run's last journal "
+                    + "entry, so check the clock. New entries are shifted forward by that amount to stay in order, "
+                    + "but maintenance windows are not adjusted"
             )
         )
     }

@@ -194,7 +194,7 @@ actor RunProgressReporter: RunPart {
         guard let step, step.isDelayed(at: time.now) else { return nil }
         guard step.mayHang(at: time.now), !isRequired else { return step.text(at: time.now) }
         return
-            "\(step.text(at: time.now)); to stop it and continue without it, run `evenkeel skip \(ShellQuoting.quoted(name))`"
+            "\(step.text(at: time.now)); to stop the step and skip the node, run `evenkeel skip \(ShellQuoting.quoted(name))`"
     }
 
     /// Stops repeating a "waiting for …" message once an event shows that the wait is over.

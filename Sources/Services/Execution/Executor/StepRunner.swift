@@ -64,7 +64,7 @@ actor StepRunner: RunPart {
             try await stepGuard.requestPermission()
             before = try await awaitMachine(of: job, for: job.steps[step])
             if let events = StepVerdict.events(ifReplacedBy: before.machineID, on: node, in: run) {
-                report(.notice("\(node) is now a different machine: restarting its maintenance"))
+                report(.notice("the machine behind \(node) was replaced; restarting maintenance on the new machine"))
                 return events
             }
             if step == 0 { try await control.closeForMaintenance(node: node, owner: setup.run.id) }

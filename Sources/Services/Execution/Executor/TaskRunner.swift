@@ -75,7 +75,7 @@ actor TaskRunner: RunPart {
     func reportUnfinishedTasks() {
         for task in run.recorded.remainingTasks
         where run.recorded.progress(of: task).startedAt != nil {
-            report(.notice("\(task.title) started but has not finished, and aborting the run does not undo it"))
+            report(.notice("work on \(task.title) started but did not finish; aborting the run does not roll it back"))
         }
     }
 

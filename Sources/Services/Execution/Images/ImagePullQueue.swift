@@ -127,11 +127,11 @@ package actor ImagePullQueue {
             let hadAll = job.request.images.allSatisfy { job.node.has($0) == true }
             guard !hadAll, reportedWorkloads.insert(job.workload).inserted else { return }
             let length = DurationFormatter.text(result.endedAt.since(start))
-            note("\(job.node.name): pre-pulled the image of \(name) in \(length)")
+            note("\(job.node.name): pre-pulled the image for \(name) in \(length)")
         case .unknown(let reason?) where reportedSubjects.insert(job.request.secrets.isEmpty).inserted:
             let images = job.request.secrets.isEmpty ? "images" : "images with imagePullSecrets"
             note(
-                "cannot verify that \(images) (for example, for \(name)) can be pulled, because they are not pre-pulled: \(reason)"
+                "pull failures may not be detected in advance for \(images), because the pre-pull for \(name) was inconclusive (\(reason))"
             )
         default: break
         }

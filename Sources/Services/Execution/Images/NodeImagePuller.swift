@@ -52,7 +52,7 @@ package struct NodeImagePuller: Sendable {
             do {
                 result.outcome = try await pull(request, on: node, by: pods)
             } catch {
-                (result.outcome, result.mayHaveLeftPod) = (.unknown(reason: "pull pod: \(error)"), true)
+                (result.outcome, result.mayHaveLeftPod) = (.unknown(reason: "pre-pull pod failed: \(error)"), true)
             }
         }
         if case .unknown = result.outcome, !Task.isCancelled, let outcome = await pullOverSSH(request, on: node) {
@@ -68,17 +68,19 @@ package struct NodeImagePuller: Sendable {
         by pods: any PullPodAPI
     ) async throws -> ImagePullResult.Outcome {
         switch try await pods.createPullPod(for: request) {
-        case .refused(let reason): return .unknown(reason: "pull pod: \(reason)")
+        case .refused(let reason): return .unknown(reason: "the pre-pull pod was rejected (\(reason))")
         case .created(let pod):
             let status = try await finalStatus(of: pod, pods)
             try await pods.deletePullPod(pod)
             return switch status {
             case .pulled: request.images.contains { node.has($0) == false } ? .pulled : .present
             case .failed(let problem): .failed(image: problem.image ?? "", reason: problem.text)
-            case .removed: .unknown(reason: "the pull pod on \(node.name) was deleted or rejected")
+            case .removed: .unknown(reason: "the pre-pull pod on \(node.name) was deleted or rejected")
             case .pulling:
                 .unknown(
-                    reason: "the pull on \(node.name) is taking longer than \(DurationFormatter.text(Self.pullTimeout))"
+                    reason: """
+                        the image pull on \(node.name) took longer than \(DurationFormatter.text(Self.pullTimeout))
+                        """
                 )
             }
         }

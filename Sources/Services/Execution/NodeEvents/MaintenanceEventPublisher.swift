@@ -96,8 +96,8 @@ extension RunEvent {
         return switch self {
         case .cordoned(let node): notice(node, "MaintenanceStarted", "Evenkeel cordoned the node")
         case .methodChosen(let node, .inPlace, _):
-            notice(node, "MaintenanceInPlace", "The node keeps its pods during maintenance")
-        case .drained(let node): notice(node, "MaintenanceDrained", "All movable pods have left the node")
+            notice(node, "MaintenanceInPlace", "The node is being updated in place, without a drain")
+        case .drained(let node): notice(node, "MaintenanceDrained", "All evictable pods have left the node")
         case .uncordoned(let node): notice(node, "MaintenanceFinished", "Evenkeel uncordoned the node")
         case .retired(let node): notice(node, "MaintenanceFinished", "The node is permanently out of service")
         case .nodeFailed(let node, _, let reason):

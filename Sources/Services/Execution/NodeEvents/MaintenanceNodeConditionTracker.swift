@@ -57,7 +57,9 @@ struct MaintenanceNodeConditionTracker {
     private func conditions(of node: String, in recorded: RecordedRun) -> [MaintenanceNodeCondition] {
         guard let progress = recorded.nodes[node] else { return [] }
         guard progress.isCordoned else {
-            return startTimes[node].map { [condition(.planned, "starts at about \($0.textToTheMinute) or earlier")] }
+            return startTimes[node].map {
+                [condition(.planned, "maintenance is expected to start around \($0.textToTheMinute)")]
+            }
                 ?? []
         }
         if progress.isInPlace {
@@ -88,7 +90,7 @@ struct MaintenanceNodeConditionTracker {
         return [condition(.inMaintenance, "the node stays cordoned: \(reason)")] + (isEmpty ? [drained] : [])
     }
 
-    private var drained: MaintenanceNodeCondition { condition(.drained, "all movable pods have left") }
+    private var drained: MaintenanceNodeCondition { condition(.drained, "all evictable pods have left") }
 
     private func condition(_ kind: MaintenanceNodeCondition.Kind, _ text: String) -> MaintenanceNodeCondition {
         MaintenanceNodeCondition(kind, "\(text) (\(run))")

@@ -24,8 +24,8 @@ package struct LocallyExecutedPlaybookSteps: Sendable {
     package func requirePermission(_ isAllowed: Bool, from source: String) throws {
         if isAllowed { return }
         throw UserError(
-            "the playbook of \(source) runs code on this host, with access to the host's keys (\(text)): if you trust "
-                + "the playbook, set `allowOperatorSteps: true` in the local config file"
+            "the playbook for \(source) has steps that run on this host and can access its keys (\(text)). If you "
+                + "trust the playbook, set `allowOperatorSteps: true` in the local config file"
         )
     }
 }

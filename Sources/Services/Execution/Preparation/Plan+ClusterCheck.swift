@@ -9,8 +9,9 @@ extension Plan {
     package func requireSameCluster(as cluster: Cluster) throws {
         guard isForOtherNodes(than: cluster) else { return }
         throw UserError(
-            "the node names match the plan but their UIDs do not, so the plan is for another cluster or all nodes "
-                + "were reinstalled: check the target cluster (such as --context), or plan again"
+            "the node names match the plan but their UIDs do not, so either the plan is for another cluster or all "
+                + "nodes were reinstalled: check which cluster you are targeting (for example, --context), or plan "
+                + "again"
         )
     }
 }

@@ -54,12 +54,15 @@ extension Plan {
         controlPlaneNodes = Set(nodes.filter(controlPlane.contains))
         if hasEtcdSnapshot, controlPlane.servers.isEmpty {
             throw UserError(
-                "the cluster has no control-plane node to take an etcd snapshot on: \(EtcdSnapshot.adviceToDecline)"
+                """
+                cannot take an etcd snapshot, because the cluster has no control-plane node; \
+                \(EtcdSnapshot.adviceToDecline)
+                """
             )
         }
         if let step = onceSteps(of: playbook).first(where: { $0.location == .node }), controlPlane.servers.isEmpty {
             throw UserError(
-                "step \u{201C}\(step.name)\u{201D} runs once on a control-plane node, but the cluster has none: set "
+                "run-once step \u{201C}\(step.name)\u{201D} needs a control-plane node, but the cluster has none: set "
                     + "`on: operator` for this step"
             )
         }
@@ -73,8 +76,8 @@ extension Plan {
             EtcdSnapshot.isNeeded(with: work.playbook, inputs: work.inputs)
         else { return }
         throw UserError(
-            "the plan upgrades the control plane without an etcd snapshot: plan again, or back up etcd yourself and "
-                + "add --input \(EtcdSnapshot.inputName)=none"
+            "the plan upgrades the control plane without taking an etcd snapshot. Create a new plan that includes "
+                + "one, or back up etcd yourself and pass --input \(EtcdSnapshot.inputName)=none"
         )
     }
 

@@ -33,8 +33,8 @@ package struct NewOrResumedRun: Sendable {
     package init(resuming last: LatestLocalRunRecord?, aborts: Bool = false, note: (String) -> Void) throws {
         guard let last else {
             throw UserError(
-                "no run was started here: start one with `evenkeel run PLAN`, or take over the one stored in the "
-                    + "cluster with `evenkeel resume --from-cluster`"
+                "no local run found: start one with `evenkeel run PLAN`, or take over a run stored in the cluster "
+                    + "with `evenkeel resume --from-cluster`"
             )
         }
         if last.isOver {
@@ -64,14 +64,14 @@ package struct NewOrResumedRun: Sendable {
         let id = last.record.id
         guard last.record.plan == source.text else {
             throw UserError(
-                "\(id), from another plan, is unfinished: resume it with `\(commands.resume)`, or abort it with "
-                    + "`\(commands.abort)`, before running this plan"
+                "\(id) (from another plan) is unfinished: resume it with `\(commands.resume)`, or abort it with `\(commands.abort)`, "
+                    + "before running this plan"
             )
         }
         note(
             last.isOver
                 ? "\(id) already completed this plan: create a new plan to repeat the maintenance"
-                : "continues \(id), started at \(last.record.startedAt)"
+                : "resuming \(id), started at \(last.record.startedAt)"
         )
         self.init(last.record, source.plan, isOver: last.isOver)
     }

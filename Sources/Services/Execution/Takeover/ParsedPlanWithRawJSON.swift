@@ -20,8 +20,9 @@ package struct ParsedPlanWithRawJSON: Sendable {
         } catch let error as PlanFileError {
             throw UserError("\(name): \(error)")
         } catch {
-            let cause = JSONDecodingErrorFormatter.text(of: error, in: text) ?? "not a plan, or incomplete"
-            throw UserError("\(name): \(cause); correct the file, or save the plan with `evenkeel plan … --save FILE`")
+            let cause =
+                JSONDecodingErrorFormatter.text(of: error, in: text) ?? "the file is incomplete or is not a plan"
+            throw UserError("\(name): \(cause). Fix the file, or recreate it with `evenkeel plan … --save FILE`")
         }
     }
 
@@ -31,7 +32,12 @@ package struct ParsedPlanWithRawJSON: Sendable {
     package func restored(with names: AnonymizedNameMap) throws -> ParsedPlanWithRawJSON {
         guard plan.anonymizedAt == names.anonymizedAt else {
             let snapshot = plan.anonymizedAt.map { "the snapshot taken at \($0)" } ?? "a non-anonymous snapshot"
-            throw UserError("the names file is from \(names.anonymizedAt), but the plan was made from \(snapshot)")
+            throw UserError(
+                """
+                this mapping of anonymized names is for the snapshot taken at \(names.anonymizedAt), but the plan was \
+                made from \(snapshot); use the file that was saved with the plan's snapshot, if any
+                """
+            )
         }
         var plan = plan
         // Keep the playbook and `tasks` out of the name replacement. They contain no names from the cluster, and must

@@ -26,7 +26,7 @@ package enum RunTakeover {
         }
         if try await state.isLatest(in: journal) {
             throw UserError(
-                "\(state.run.id) last ran on this machine, so no takeover is needed: continue with `evenkeel resume`"
+                "\(state.run.id) last ran on this host, so no takeover is needed: continue with `evenkeel resume`"
             )
         }
         note("taking over \(state.run.id), last saved by \(state.user) at \(state.savedAt)")
@@ -49,7 +49,7 @@ package enum RunTakeover {
         if let term = state.ownershipID, state.run.id == last.record.id {
             try await journal.recordRemoteEnd(state.run, events: state.replayEvents, of: term, until: state.savedAt)
         }
-        note("\(last.record.id) was taken over by another machine and ended there")
+        note("\(last.record.id) was taken over by another host and ended there")
         return true
     }
 
@@ -85,9 +85,10 @@ package enum RunTakeover {
         let out = cluster.nodes.filter { $0.unschedulable && $0.cordonOwner == left.run.id }.map(\.name)
         if out.isEmpty { return }
         throw UserError(
-            "\(left.run.id), last saved by \(left.user) at \(left.savedAt), is unfinished and is keeping "
-                + "\(out.joined(separator: ", ")) out of service: before running another plan, resume it where it "
-                + "was started, or take it over with `evenkeel resume --from-cluster --state-dir EMPTY-FOLDER`"
+            "\(left.run.id) (last saved by \(left.user) at \(left.savedAt)) is unfinished and is keeping "
+                + "\(out.joined(separator: ", ")) out of service. Before running another plan, resume that run on the "
+                + "host that started it, or take it over with `evenkeel resume --from-cluster --state-dir "
+                + "EMPTY-DIRECTORY`"
         )
     }
 

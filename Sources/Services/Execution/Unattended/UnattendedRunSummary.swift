@@ -23,8 +23,6 @@ package struct UnattendedRunSummary: Hashable, Sendable {
     package var cordonedNodes: [String] = []
     /// The nodes that the run could not maintain, each with the reason.
     package var skippedNodes: [String: LocalizableMessage] = [:]
-    /// Who has asked the run's last process to stop: users, or the orders of an agent.
-    package var stopRequesters: [String] = []
     /// True if an abort of the run has begun.
     package var isAborting = false
     /// True if the run is known only from the cluster, not from a journal on this computer. Commands then need
@@ -46,7 +44,7 @@ extension UnattendedRunSummary {
         let (run, sessions) = (timeline.recorded, timeline.processes.sessions)
         if let stop = timeline.stop { (stopCause, reason) = stop }
         (sessionCount, startSettings) = (sessions.count, sessions.last?.record.conditions)
-        (updates, isAborting, stopRequesters) = (run.changes?.updates, run.isAborting, timeline.stopRequesters)
+        (updates, isAborting) = (run.changes?.updates, run.isAborting)
         let nodes = timeline.nodes.sorted { $0.name < $1.name }
         let hasBrokenOff = run.conclusion == nil || run.haltCode == .clusterUnreachable
         for node in nodes {

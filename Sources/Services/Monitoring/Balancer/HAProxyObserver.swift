@@ -66,7 +66,7 @@ package struct HAProxyObserver: ServiceObserver {
         }
         if answer.exitCode == 0 { return answer.output }
         let reason = answer.errors.split(whereSeparator: \.isNewline).last ?? "no output"
-        throw UserError("HAProxy on \(machine.node) does not respond: \(reason)")
+        throw UserError("HAProxy on \(machine.node) is not responding: \(reason)")
     }
 
     /// Reads the output of ``Config/LoadBalancerSettings/stateScript``.
@@ -80,7 +80,7 @@ package struct HAProxyObserver: ServiceObserver {
     ) throws -> [ServiceObservation: ServiceObservation.Answer] {
         let lines = output.split(whereSeparator: \.isNewline)
         guard let table = HAProxyServerTable(lines) else {
-            throw UserError("HAProxy returned no table for `show stat`: fix `balancer.haproxy`")
+            throw UserError("HAProxy returned no table for `show stat`; check `balancer.haproxy` in the config")
         }
         let prefix = isOneOfSeveral ? "\(source):" : ""
         var answers: [ServiceObservation: ServiceObservation.Answer] = [:]

@@ -45,13 +45,15 @@ struct HAProxyServerTable {
         let check = row["check_status", default: ""].drop { $0 == "*" || $0 == " " }
         let shown = check.isEmpty ? String(status) : "\(status) (\(check))"
         let failure = ServiceObservation.Answer.fails("HAProxy reports \(shown)")
-        let unfinished = ServiceObservation.Answer.noData("HAProxy is still running its checks and reports \(shown)")
+        let unfinished = ServiceObservation.Answer.noData(
+            "HAProxy is still running its health checks and currently reports \(shown)"
+        )
         if !Self.checksWithoutFailure.contains(check) { return failure }
         // The status is `DOWN 1/2` while the checks pass, until the server has risen.
         if status.hasPrefix("DOWN") { return status.contains("/") || check == "INI" ? unfinished : failure }
         // A server without checks never gets a result, so it counts as working while it gets users.
         guard status.hasPrefix("UP") || status == "no check" else { return failure }
-        if row["weight"] == "0" { return .fails("its weight in HAProxy is 0") }
+        if row["weight"] == "0" { return .fails("the server's weight in HAProxy is 0") }
         // Right after `state ready`, the status is `UP 1/3`, with the result of a check from before the maintenance.
         if status.contains("/") || check == "INI" || check == "UNK" { return unfinished }
         let secondsUp = row["lastchg"].flatMap { Int($0) } ?? .max

@@ -51,9 +51,9 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
             case .workloads: return checkWorkloads(cluster)
             case .approval(let file):
                 let exists = FileManager.default.fileExists(atPath: file)
-                return exists ? nil : "waiting for approval: run `touch \(file)`"
+                return exists ? nil : "waiting for approval; to approve, run `touch \(file)`"
             case .objective(let name, let limit, let time):
-                guard let budgets else { return "nothing is recorded for \(name)" }
+                guard let budgets else { return "no availability data is recorded for SLO \(name)" }
                 return try await budgets.failureReason(objective: name, below: limit, over: time, in: cluster)
             }
         } catch is CancellationError {
@@ -76,7 +76,7 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
     }
 
     private func checkWorkloads(_ cluster: Cluster?) -> String? {
-        guard let cluster else { return "the cluster has not been read yet" }
+        guard let cluster else { return "the cluster state has not been loaded yet" }
         let incomplete = cluster.incompleteWorkloads
         if incomplete.isEmpty { return nil }
         let more = incomplete.count > 3 ? "; and \(incomplete.count - 3) more" : ""
@@ -84,7 +84,7 @@ package struct DefaultHealthGateChecker: HealthGateChecker {
     }
 
     private func checkControlPlane(_ cluster: Cluster?) -> String? {
-        guard let cluster else { return "the cluster has not been read yet" }
+        guard let cluster else { return "the cluster state has not been loaded yet" }
         let controlPlane = cluster.controlPlane
         for node in cluster.nodes where controlPlane.contains(node.name) && !node.ready {
             return "control-plane node \(node.name) is not Ready"

@@ -25,7 +25,7 @@ struct GateHTTPClient: Sendable {
         )
         guard response.status == 200 else { return "\(displayURL) returned \(response.status)" }
         guard let values = PrometheusInstantQuery.values(in: Data(response.bytes)) else {
-            return "\(displayURL) returned no instant vector for the query"
+            return "\(displayURL) did not return an instant vector for the query"
         }
         return PrometheusInstantQuery.failureReason(for: values, below: below, above: above)
     }

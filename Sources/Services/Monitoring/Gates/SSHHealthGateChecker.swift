@@ -28,7 +28,9 @@ package struct SSHHealthGateChecker: Sendable {
         from node: String,
         variables: [String: String]
     ) async throws -> String? {
-        guard let target = nodes[node] else { return "the cluster has no node \(node) to check from" }
+        guard let target = nodes[node] else {
+            return "cannot run the check from \(node), because the cluster has no such node"
+        }
         do {
             try await shell.connect(target)
             switch gate.kind {
@@ -53,7 +55,7 @@ package struct SSHHealthGateChecker: Sendable {
             case .tcp(let host, let port):
                 return try await probeSucceeds(.tcp(host: host, port: port), from: node)
                     ? nil : "\(host):\(port) is unreachable from \(node)"
-            default: return "cannot be checked from a node"
+            default: return "this type of gate cannot run on a node; configure it to run on this host instead"
             }
         } catch is CancellationError {
             throw CancellationError()
@@ -79,7 +81,7 @@ package struct SSHHealthGateChecker: Sendable {
         )
         guard let code = answer.exitCode else { return "\(target.node): \(ScriptAnswer.unknownResultText)" }
         let line = answer.output.split(separator: "\n").last.map(String.init) ?? "no output"
-        return code == 0 ? nil : "the command exited with status \(code) on \(target.node): \(line)"
+        return code == 0 ? nil : "its command exited with status \(code) on \(target.node) (\(line))"
     }
 
     private func probeSucceeds(_ target: AvailabilityProbeSettings.ProbeMethod, from node: String) async throws -> Bool

@@ -18,9 +18,9 @@ package struct ConnectionErrorMessage: CustomStringConvertible {
             let isSilent = attemptErrors.contains { $0 is ChannelError }
             description =
                 attemptErrors.isEmpty
-                ? "cannot resolve \(server)" : "\(server) \(isSilent ? "does not respond" : "refused the connection")"
+                ? "cannot resolve \(server)" : "\(server) \(isSilent ? "is not responding" : "refused the connection")"
         case is IOError: description = "\(server) refused the connection"
-        case is ChannelError: description = "\(server) does not respond"
+        case is ChannelError: description = "\(server) is not responding"
         case let error as HTTPError: description = Self.text(for: error, server)
         default: return nil
         }
@@ -28,17 +28,17 @@ package struct ConnectionErrorMessage: CustomStringConvertible {
 
     private static func text(for trouble: HTTPError, _ server: String) -> String {
         switch trouble {
-        case .badURL(let url): "\(url.urlWithoutSecrets) is not a valid URL: use https://HOST"
+        case .badURL(let url): "the URL `\(url.urlWithoutSecrets)` is invalid; write it in the form https://HOST"
         case .invalidTLSSettings(let what): what
         case .unknownHost: "cannot resolve \(server)"
         case .notConnected(ECONNREFUSED), .notConnected(0): "\(server) refused the connection"
         case .notConnected(let code): "\(server): \(String(cString: strerror(code)))"
-        case .proxyFailed(407): "\(server): the proxy requires authentication: add credentials to the proxy URL"
-        case .proxyFailed: "\(server): unreachable through the proxy"
+        case .proxyFailed(407): "the proxy for \(server) requires authentication; add credentials to the proxy URL"
+        case .proxyFailed: "\(server) is unreachable through the proxy"
         case .tls(.unknownAuthority):
-            "\(server): the certificate is not trusted: set `ca` in the config to the server's CA file"
+            "the certificate of \(server) is not trusted; set `ca` in the config to the server's CA file"
         case .tls(let tlsError): "\(server): \(text(for: tlsError))"
-        case .timeout: "\(server) does not respond"
+        case .timeout: "\(server) is not responding"
         case .connectionLost: "\(server) closed the connection before the response was complete"
         case .responseTooLarge: "\(server) sent a response that is too large"
         }
@@ -46,12 +46,13 @@ package struct ConnectionErrorMessage: CustomStringConvertible {
 
     private static func text(for error: HTTPError.TLSError) -> String {
         switch error {
-        case .expired: "its certificate has expired: renew it"
-        case .notYetValid: "its certificate is not valid yet: check this host's clock"
-        case .unknownAuthority: "its certificate is not trusted"
-        case .hostNameMismatch: "its certificate was issued for another name: use that name in the URL"
-        case .clientCertificateRejected: "it requires a client certificate"
-        case .notTLS: "the server does not use TLS: use an http:// URL"
+        case .expired: "the server's certificate has expired and must be renewed"
+        case .notYetValid: "the server's certificate is not valid yet; check this host's clock"
+        case .unknownAuthority: "the server's certificate is not trusted"
+        case .hostNameMismatch:
+            "the server's certificate was issued for a different hostname; use that hostname in the URL"
+        case .clientCertificateRejected: "the server requires a client certificate"
+        case .notTLS: "the server does not use TLS; use an http:// URL"
         case .handshakeAborted: "connection closed during the TLS handshake"
         case .other(let reason): "TLS failed: \(reason)"
         }

@@ -131,11 +131,11 @@ private final class ProbeFailureLogger: Sendable {
     init(note: @escaping @Sendable (String) -> Void) { self.note = note }
 
     func log(_ probe: AvailabilityProbeSettings, _ reason: String) {
-        logOnce("probe \(probe.workload) \(probe.name) is failing: \(reason)")
+        logOnce("the \(probe.workload) probe \u{201C}\(probe.name)\u{201D} is failing: \(reason)")
     }
 
     func logNoData(_ probe: AvailabilityProbeSettings, _ reason: String) {
-        logOnce("probe \(probe.workload) \(probe.name) has no data: \(reason)")
+        logOnce("the \(probe.workload) probe \u{201C}\(probe.name)\u{201D} has no data: \(reason)")
     }
 
     private func logOnce(_ line: String) {

@@ -43,7 +43,7 @@ package actor ExternalAddressObserver: ServiceObserver {
     }
 
     private func answer(of address: ExternalAddress) async throws -> ServiceObservation.Answer {
-        let failure = ServiceObservation.Answer.fails("it is unreachable from this host")
+        let failure = ServiceObservation.Answer.fails("the address is unreachable from this host")
         if let times = failures[address], times.count > 1, time.now < times[times.count - 1] + Self.pauseOfSilentAddress
         {
             return failure
@@ -56,7 +56,7 @@ package actor ExternalAddressObserver: ServiceObserver {
             return .works
         }
         if !answered.contains(address) { failures[address] = failures[address, default: []].suffix(1) + [time.now] }
-        return result == .failed ? failure : .noData("Evenkeel could not run the probe")
+        return result == .failed ? failure : .noData("Evenkeel could not run its TCP connection test")
     }
 
     private static func observation(of address: ExternalAddress) -> ServiceObservation {

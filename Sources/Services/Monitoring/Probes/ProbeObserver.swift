@@ -54,7 +54,7 @@ package struct ProbeObserver: ServiceObserver {
             for probe in probes {
                 let observation = Self.observation(of: probe)
                 if let node = probe.via, unreachable.contains(node) {
-                    answers[observation] = .noData("Evenkeel cannot reach \(node), which sends the probe")
+                    answers[observation] = .noData("Evenkeel cannot reach \(node), where the probe runs")
                 } else {
                     group.addTask { (observation, try await answer(of: probe)) }
                 }
@@ -80,9 +80,11 @@ package struct ProbeObserver: ServiceObserver {
         let deadline = time.now + probe.timeout + Self.stallMargin
         let result = try await prober.runProbe(probe)
         if case .good = result { return .works }
-        guard result == .failed, time.now <= deadline else { return .noData("Evenkeel could not run the probe") }
-        if case .command = probe.target { return .fails("its command failed or timed out") }
-        return .fails("it got an unexpected response or timed out")
+        guard result == .failed, time.now <= deadline else {
+            return .noData("Evenkeel could not run the probe or get its result in time")
+        }
+        if case .command = probe.target { return .fails("the probe command failed or timed out") }
+        return .fails("the request got an unexpected response or timed out")
     }
 
     private static func observation(of probe: AvailabilityProbeSettings) -> ServiceObservation {

@@ -47,7 +47,7 @@ package enum ShellCommandRunner {
         log(result.terminationStatus, since: start)
         if result.terminationStatus.isSuccess { return Data(result.standardOutput.utf8) }
         let lastLine = result.standardError.split(separator: "\n").last.map(String.init) ?? "no output"
-        throw UserError("it failed with \(result.terminationStatus): \(lastLine)")
+        throw UserError("the command failed with status `\(result.terminationStatus)`: \(lastLine)")
     }
 
     /// Runs a shell command, and returns a description of its failure.
@@ -99,7 +99,10 @@ package enum ShellCommandRunner {
                 let lines = (result.standardOutput + result.standardError).split(separator: "\n")
                 let lastLine = lines.last.map(String.init) ?? "no output"
                 let code: Int? = if case .exited(let code) = result.terminationStatus { Int(code) } else { nil }
-                return Failure(text: "the command failed with \(result.terminationStatus): \(lastLine)", exitCode: code)
+                return Failure(
+                    text: "the command failed with status `\(result.terminationStatus)`: \(lastLine)",
+                    exitCode: code
+                )
             }
             group.addTask {
                 try await ContinuousClock().sleep(for: timeout)

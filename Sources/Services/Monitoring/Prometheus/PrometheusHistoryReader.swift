@@ -70,7 +70,10 @@ package struct PrometheusHistoryReader: Sendable {
         }
         if isEmpty {
             warn(
-                "\(probe.workload): the query `\(query)` returned no data for this period: check the names in the query"
+                """
+                \(probe.workload): the query `\(query)` returned no data for this period; check its metric and label \
+                names
+                """
             )
         }
         return ProbeMeasurements(ProbeID(probe), sources: [fold.changes()])
@@ -92,14 +95,14 @@ package struct PrometheusHistoryReader: Sendable {
         ]
         // Escape plus signs in the URL's query. Prometheus would otherwise read them as spaces.
         guard let url = parts?.string?.replacing("+", with: "%2B") else {
-            throw UserError("\(displayURL): not a valid URL: use the form http://prometheus:9090")
+            throw UserError("`\(displayURL)` is not a valid URL: use the form http://prometheus:9090")
         }
         let (status, body) = try await fetch(url, server)
         guard let document = tryOrLog({ try JSONDecoder().decode(RangeResponse.self, from: body) }) else {
-            throw UserError("\(displayURL) returned \(status), but the response is not Prometheus JSON: check the URL")
+            throw UserError("\(displayURL) did not return a Prometheus API response (HTTP \(status)); check the URL")
         }
         guard let data = document.data else {
-            throw UserError("\(displayURL): \(document.error ?? "returned \(status)"): fix the query `\(query)`")
+            throw UserError("\(displayURL): \(document.error ?? "returned \(status)"); fix the query `\(query)`")
         }
         return data.lowest
     }
@@ -116,7 +119,7 @@ package struct PrometheusHistoryReader: Sendable {
         } catch {
             let reason =
                 ConnectionErrorMessage(error, to: server).map { "\($0)" } ?? "\(server.urlWithoutSecrets): \(error)"
-            throw UserError("\(reason): check the Prometheus URL")
+            throw UserError("\(reason); check the Prometheus URL")
         }
     }
 }

@@ -32,7 +32,7 @@ package struct AvailabilityProbeMonitor: Sendable {
         let probes = settings.probes.filter(\.isSentByEvenkeel)
         let known = Set(cluster.workloads.keys.map { "\($0.namespace)/\($0.name)" })
         for workload in Set(probes.map(\.workload)).subtracting(known).sorted() {
-            note("evenkeel: probes: the cluster currently has no workload \(workload)")
+            note("evenkeel: workload \(workload) is listed under `probes`, but does not currently exist in the cluster")
         }
         let names = Set(probes.compactMap(\.via))
         let prober = DefaultWorkloadProber(

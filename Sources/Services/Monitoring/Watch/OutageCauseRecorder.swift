@@ -81,8 +81,8 @@ package struct OutageCauseRecorder: Sendable {
         } catch ClusterAPIError.refused(let reason) where !session.hasReportedMissingRight {
             session.hasReportedMissingRight = true
             note(
-                "evenkeel: outages caused by node loss are recorded up to a minute late: apply the current "
-                    + "docs/rbac.yaml (\(reason))"
+                "evenkeel: cannot read node heartbeats, so outages caused by node loss are detected up to a minute "
+                    + "late; apply the current docs/rbac.yaml. Error: \(reason)"
             )
         } catch {
             DebugLog.dropped(error)

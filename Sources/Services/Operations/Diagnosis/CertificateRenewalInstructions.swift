@@ -7,13 +7,13 @@ enum CertificateRenewalInstructions {
     /// - Parameter path: the certificate's file on a node.
     static func fix(forFile path: String) -> String {
         if path.hasSuffix("/ca.crt") || path.hasSuffix("-ca.crt") {
-            return "rotate this CA manually: renewing the certificates it signed does not help"
+            return "rotate this CA manually; renewing the certificates that it signed is not enough"
         }
         if path.hasPrefix("/etc/kubernetes/") { return kubeadm }
         if path.hasPrefix("/var/lib/rancher/") {
             return "restart k3s or RKE2 on this node to renew the certificate"
         }
         return
-            "the kubelet should have renewed this certificate: check `kubectl get csr`, and rotateCertificates in the kubelet config"
+            "the kubelet should have renewed this certificate; check `kubectl get csr` and the rotateCertificates setting in the kubelet config"
     }
 }

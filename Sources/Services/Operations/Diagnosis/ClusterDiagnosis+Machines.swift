@@ -17,7 +17,7 @@ extension ClusterDiagnosis {
             reachable: machines.reachableMembers
         )
         for text in machines.failedChecks {
-            add("not-looked-at", .warning, "", text, "make the machine reachable, or check it manually")
+            add("not-looked-at", .warning, "", text, "resolve the cause and try again, or do this check manually")
         }
         sort()
     }
@@ -32,8 +32,10 @@ extension ClusterDiagnosis {
             let size = "\(Self.sizeText(disk.freeBytes)) of \(Self.sizeText(disk.totalBytes)) free on \(disk.path)"
             let meaning =
                 percent < 10
-                ? "the kubelet evicts pods below 10 %"
-                : percent < 15 ? "the kubelet removes images below 15 %" : "new images need space"
+                ? "the kubelet evicts pods when less than 10 % is free"
+                : percent < 15
+                    ? "the kubelet removes unused images when less than 15 % is free"
+                    : "there may not be enough space for new images"
             add(
                 "disk-space",
                 percent < 10 ? .broken : .warning,
@@ -50,14 +52,14 @@ extension ClusterDiagnosis {
         let skewMilliseconds = abs(facts.clockSkewMilliseconds) - facts.clockUncertaintyMilliseconds
         guard skewMilliseconds > 1000 else { return }
         let direction = facts.clockSkewMilliseconds > 0 ? "ahead of" : "behind"
-        let message = "its clock is about \(skewMilliseconds) ms \(direction) this host's"
-        add("clock", skewMilliseconds > 30_000 ? .broken : .warning, node, message, "synchronize both with NTP")
+        let message = "the machine's clock is about \(skewMilliseconds) ms \(direction) the local clock"
+        add("clock", skewMilliseconds > 30_000 ? .broken : .warning, node, message, "synchronize both clocks with NTP")
     }
 
     private mutating func checkSelfUpdates(_ node: String, _ facts: NodeFacts) {
         for (verb, programs) in [("patches", facts.patchedBy), ("reboots", facts.rebootedBy)] {
             for program in programs ?? [] {
-                let message = "\(program) \(verb) the machine automatically, without draining or testing it"
+                let message = "\(program) \(verb) the machine automatically, without draining or verifying the node"
                 add(
                     "self-update",
                     .warning,
@@ -93,41 +95,50 @@ extension ClusterDiagnosis {
         let members = first.members.filter { !$0.isLearner }
         let answering = Set(reports.map(\.report.id))
         notes.append(
-            "etcd reports \(first.version): \(Self.count(members.count, "member")), "
+            "etcd \(first.version): \(Self.count(members.count, "member")), "
                 + "\(Self.sizeText(UInt64(max(0, first.databaseBytes)))) database"
         )
         for member in first.members where !answering.contains(member.id) {
             if reachable.contains(member.id) {
                 let address = member.addresses.first ?? member.name
-                let fix = "if it is an external host, list it under `machines` in the config"
-                add("etcd-member", .note, member.name, "responds at \(address), but was not checked over SSH", fix)
+                let fix = "if this member runs on an external host, list the host under `machines` in the config"
+                add(
+                    "etcd-member",
+                    .note,
+                    member.name,
+                    "this etcd member responds at \(address), but was not checked over SSH",
+                    fix
+                )
                 continue
             }
             add(
                 "etcd-member",
                 .broken,
                 "\(member.name) (\(member.id))",
-                "is an etcd member, but does not respond on any reachable control-plane node (\(members.count) "
-                    + "members need \(members.count / 2 + 1) for quorum)",
+                "this etcd member is not responding (the etcd cluster has \(members.count) members and needs "
+                    + "\(members.count / 2 + 1) for quorum)",
                 "start the member or, if its machine is permanently gone, drain the node with --powered-off and "
                     + "--remove-etcd-member (or: etcdctl member remove \(member.id))"
             )
         }
         for learner in first.members where learner.isLearner {
-            let fix = "wait until it has caught up, then: etcdctl member promote \(learner.id)"
-            add("etcd-member", .warning, learner.name, "is still a non-voting learner", fix)
+            let fix = "wait for the member to catch up, then run: etcdctl member promote \(learner.id)"
+            add("etcd-member", .warning, learner.name, "this etcd member is still a non-voting learner", fix)
         }
         if members.count > 1, members.count.isMultiple(of: 2) {
-            let message = "\(members.count) members tolerate no more failures than \(members.count - 1)"
-            add("etcd-members", .warning, "etcd", message, "add or remove a member")
+            let message = """
+                a cluster of \(members.count) members tolerates no more failures than a cluster of \
+                \(members.count - 1)
+                """
+            add("etcd-members", .warning, "etcd", message, "add or remove a member, so that the count is odd")
         }
         checkEtcdLeaders(reports)
         for alarm in Set(reports.flatMap(\.report.alarms)).sorted(by: { ($0.member, $0.name) < ($1.member, $1.name) }) {
             let fix =
                 alarm.name == "NOSPACE"
-                ? "compact and defragment every member, then: etcdctl alarm disarm"
-                : "check that member's log, then: etcdctl alarm disarm"
-            add("etcd-alarm", .broken, alarm.member, "etcd raised the \(alarm.name) alarm", fix)
+                ? "compact and defragment every member, then run `etcdctl alarm disarm`"
+                : "check the affected member's log, then run `etcdctl alarm disarm`"
+            add("etcd-alarm", .broken, alarm.member, "the etcd member with this ID raised the \(alarm.name) alarm", fix)
         }
         for (node, report) in reports { checkEtcdDatabase(node, report) }
     }
@@ -135,7 +146,7 @@ extension ClusterDiagnosis {
     private mutating func checkEtcdLeaders(_ reports: [(node: String, report: EtcdStatusReport)]) {
         for (node, report) in reports where report.leader.isEmpty {
             let fix = "make sure a majority of members are running and can reach each other on port 2380"
-            add("etcd-leader", .broken, node, "its etcd member has no leader", fix)
+            add("etcd-leader", .broken, node, "the etcd member on this machine has no leader", fix)
         }
         let leaders = Set(reports.map(\.report.leader)).subtracting([""]).sorted()
         if leaders.count > 1 {
@@ -145,18 +156,18 @@ extension ClusterDiagnosis {
                 .warning,
                 "etcd",
                 message,
-                "check again; if this persists, the members cannot reach each other"
+                "rerun the check; if the leaders still differ, check connectivity between the members"
             )
         }
         let versions = Set(reports.map(\.report.version)).sorted()
         if versions.count > 1 {
-            let message = "its members run different versions: \(versions.joined(separator: ", "))"
+            let message = "the members run different versions: \(versions.joined(separator: ", "))"
             add(
                 "etcd-version",
                 .warning,
                 "etcd",
                 message,
-                "bring all members to the same version before the next upgrade"
+                "upgrade all members to the same version before the next Kubernetes upgrade"
             )
         }
     }
@@ -165,7 +176,8 @@ extension ClusterDiagnosis {
         let (size, used) = (report.databaseBytes, report.usedBytes)
         let text = "\(Self.sizeText(UInt64(max(0, size)))) (\(Self.sizeText(UInt64(max(0, used)))) in use)"
         if size > Self.defaultEtcdQuota / 4 * 3 {
-            let message = "its etcd database is \(text); etcd rejects writes at its quota (2 GiB by default)"
+            let message =
+                "the etcd database size is \(text); etcd rejects writes once it reaches the quota (2 GiB by default)"
             add(
                 "etcd-size",
                 size > Self.defaultEtcdQuota / 20 * 19 ? .broken : .warning,
@@ -174,7 +186,7 @@ extension ClusterDiagnosis {
                 Self.defragmentFix
             )
         } else if size > 256 << 20, used < size / 2 {
-            add("etcd-size", .note, node, "its etcd database is \(text)", Self.defragmentFix)
+            add("etcd-size", .note, node, "the etcd database is fragmented, with a size of \(text)", Self.defragmentFix)
         }
     }
 

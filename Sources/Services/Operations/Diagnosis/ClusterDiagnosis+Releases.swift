@@ -101,7 +101,7 @@ extension ClusterDiagnosis {
         if concerns.count > 1 { message += " (and \((concerns.count - 1).counted("more finding")) like it)" }
         if isObstacle {
             let waiver = "\(Finding.Rule(fact).rawValue) \(fact.dashedName) until YYYY-MM-DD: REASON"
-            message += "; `plan upgrade` is blocked until you fix this or pass --waive \"\(waiver)\""
+            message += ". This blocks `plan upgrade` unless you pass --waive \"\(waiver)\""
         }
         return Problem(
             check: "next-release",
@@ -123,13 +123,16 @@ extension ClusterDiagnosis {
         }
         let newer = cluster.nodes.filter { !$0.isVirtual && $0.kubeletVersion?.hasLaterMinor(than: emulated) == true }
         let skew =
-            newer.isEmpty ? "" : ", and the kubelet is newer than that on \(newer.map(\.name).joined(separator: ", "))"
+            newer.isEmpty ? "" : ", which is too old for the kubelet on \(newer.map(\.name).joined(separator: ", "))"
         add(
             "emulated-version",
             newer.isEmpty ? .warning : .broken,
             "",
-            "\(flags.summary): it emulates \(emulated)\(skew)",
-            "if a trial is open, end it with `evenkeel run --finish-upgrade` or `evenkeel run --rollback`; otherwise "
+            "\(flags.summary), so it behaves like version \(emulated)\(skew)",
+            """
+            if a `--trial` upgrade is in progress, end it with `evenkeel run --finish-upgrade` or `evenkeel run \
+            --rollback`. Otherwise, 
+            """
                 + EmulatedVersionFlags.removalFix
         )
     }
@@ -140,9 +143,12 @@ extension ClusterDiagnosis {
         nextReleases.map { release in
             guard release.missing == 0 else {
                 let verb = release.missing == 1 ? "has" : "have"
-                return "\(Self.count(release.missing, "thing")) \(verb) to change before \(release.version)"
+                return """
+                    \(Self.count(release.missing, "thing")) \(verb) to change before you upgrade to \(release.version)
+                    """
             }
-            return release.fullyChecked ? "ready for \(release.version)" : "not fully checked for \(release.version)"
+            return release.fullyChecked
+                ? "ready for \(release.version)" : "readiness for \(release.version) was not fully checked"
         }
         .joined(separator: "; ")
     }

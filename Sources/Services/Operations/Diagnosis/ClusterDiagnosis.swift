@@ -70,7 +70,13 @@ package struct ClusterDiagnosis: Encodable {
         }
         checkDisruptionBudgets(cluster, now)
         for text in report.skippedChecks {
-            add("not-looked-at", .warning, "", text, "retry once the user has permission and the server responds")
+            add(
+                "not-looked-at",
+                .warning,
+                "",
+                text,
+                "make sure that you have the required permissions and the API server is responding, then retry"
+            )
         }
         for missed in cluster.missedChecks + cluster.upgradeCheckData.missedChecks { add(missed) }
         sort()
@@ -102,17 +108,17 @@ package struct ClusterDiagnosis: Encodable {
                 "etcd-size",
                 bytes > 2_040_109_465 ? .broken : .warning,
                 "etcd",
-                "the API server's etcd database is \(Self.sizeText(UInt64(bytes))); etcd rejects writes at its quota "
+                "the database size is \(Self.sizeText(UInt64(bytes))); etcd rejects writes once it reaches the quota "
                     + "(2 GiB by default)",
-                "compact it, then defragment one member at a time, the leader last: etcdctl defrag"
+                "compact etcd, then defragment one member at a time, the leader last: etcdctl defrag"
             )
         }
         for check in report.checks where !check.isPassed {
             let fix =
                 check.name.hasPrefix("etcd")
                 ? "check etcd's members, disk and database size first"
-                : "search the API server's log for \(check.name)"
-            add("health-check", .broken, check.name, "the API server's \(check.name) health check is failing", fix)
+                : "search the API server's log for `\(check.name)`"
+            add("health-check", .broken, check.name, "the API server's `\(check.name)` health check is failing", fix)
         }
         guard let skew = report.clockSkew, abs(skew.components.seconds) > 5 else { return }
         let seconds = abs(skew.components.seconds)
@@ -121,8 +127,11 @@ package struct ClusterDiagnosis: Encodable {
             "clock",
             seconds > 30 ? .broken : .warning,
             "API server",
-            "its clock is \(seconds) s \(direction) this host's; leases and certificates depend on accurate clocks",
-            "synchronize both with NTP"
+            """
+            the server's clock is \(seconds) s \(direction) the local clock; leases and certificates depend on \
+            accurate clocks
+            """,
+            "synchronize both clocks with NTP"
         )
     }
 
@@ -132,9 +141,12 @@ package struct ClusterDiagnosis: Encodable {
                 "the API server's certificate", report.serverCertificateExpiry,
                 isKubeadm
                     ? CertificateRenewalInstructions.kubeadm
-                    : "renew it, for example with `kubeadm certs renew apiserver`"
+                    : "renew the certificate, for example with `kubeadm certs renew apiserver`"
             ),
-            ("your client certificate", report.clientCertificateExpiry, "renew it, and copy the new kubeconfig"),
+            (
+                "your client certificate", report.clientCertificateExpiry,
+                "renew the certificate, and copy the new kubeconfig"
+            ),
         ]
         for (name, end, fix) in certificates {
             guard let end else { continue }
@@ -161,7 +173,7 @@ package struct ClusterDiagnosis: Encodable {
                 "deprecated-api",
                 isNext ? .broken : .warning,
                 api.name,
-                "a client uses \(api.name), removed in \(api.removedIn)",
+                "a client still uses \(api.name), which is removed in \(api.removedIn)",
                 "find the client in the audit log (annotation k8s.io/deprecated), and migrate it to the newer version"
             )
         }
@@ -173,7 +185,7 @@ package struct ClusterDiagnosis: Encodable {
         for node in cluster.nodes where !node.isVirtual {
             guard let kubelet = node.kubeletVersion, let behind = server.minorsAhead(of: kubelet) else { continue }
             if behind < 0 {
-                let message = "its kubelet \(kubelet) is newer than the API server \(server)"
+                let message = "kubelet \(kubelet) is newer than the API server (\(server))"
                 add(
                     "version-skew",
                     .broken,
@@ -183,7 +195,7 @@ package struct ClusterDiagnosis: Encodable {
                 )
             } else if behind > allowed {
                 let message =
-                    "its kubelet \(kubelet) is \(behind) minor versions behind the API server \(server) (\(allowed) allowed)"
+                    "kubelet \(kubelet) is \(behind) minor versions behind the API server (\(server)), but the maximum skew is \(allowed)"
                 add(
                     "version-skew",
                     .broken,
@@ -223,8 +235,8 @@ package struct ClusterDiagnosis: Encodable {
                 .broken,
                 node.name,
                 "the node is Ready, but the \(Taint.outOfServiceKey) taint prevents ordinary pods from being scheduled",
-                "`evenkeel uncordon \(node.name)` removes a taint left by your own drain; otherwise: `kubectl taint "
-                    + "node \(node.name) \(Taint.outOfServiceKey)-`"
+                "if the taint is left over from an Evenkeel drain that you started, run `evenkeel uncordon "
+                    + "\(node.name)`; otherwise run `kubectl taint node \(node.name) \(Taint.outOfServiceKey)-`"
             )
         }
     }
@@ -237,7 +249,7 @@ package struct ClusterDiagnosis: Encodable {
                 "cordoned-node",
                 .warning,
                 node.name,
-                "the node was cordoned by \(owner ?? "an unknown owner"), so it accepts no new pods",
+                "the node was cordoned by \(owner ?? "an unknown user or tool"), so it accepts no new pods",
                 "if the cordon is no longer needed, run `evenkeel uncordon \(node.name) --owner \(ShellQuoting.quoted(owner ?? "nobody"))`"
             )
         }
@@ -249,29 +261,29 @@ package struct ClusterDiagnosis: Encodable {
             switch problem.kind {
             case .pending:
                 let fix =
-                    "add capacity or remove the pod, because pending pods compete with the pods that a drain moves"
-                add("pending-pod", .warning, "\(problem.pod)", "it is waiting to be scheduled\(text)", fix)
+                    "add capacity or delete the pod, because Pending pods compete with evicted pods for capacity"
+                add("pending-pod", .warning, "\(problem.pod)", "the pod is waiting to be scheduled\(text)", fix)
             case .crashLooping(let container, let restarts):
-                let message = "container \(container) has crashed \(restarts) times\(text)"
+                let message = "container \(container) is crash-looping (restart count \(restarts))\(text)"
                 add(
                     "crash-loop",
                     .warning,
                     "\(problem.pod)",
                     message,
-                    "resolve that first, because PDBs count the pod as unavailable"
+                    "repair the pod first, because PDBs count it as unavailable"
                 )
             case .waiting(let container, let reason):
-                let message = "container \(container) is waiting: \(reason)\(text)"
+                let message = "container \(container) is waiting (\(reason))\(text)"
                 add(
                     "waiting-container",
                     .warning,
                     "\(problem.pod)",
                     message,
-                    "make sure its image and config exist"
+                    "make sure that the container's image, ConfigMaps and Secrets exist"
                 )
             case .unready:
-                let fix = "resolve that first, because PDBs count the pod as unavailable"
-                add("unhealthy-pod", .warning, "\(problem.pod)", "it is running but unhealthy\(text)", fix)
+                let fix = "repair the pod first, because PDBs count it as unavailable"
+                add("unhealthy-pod", .warning, "\(problem.pod)", "the pod is running but unhealthy\(text)", fix)
             }
         }
     }

@@ -45,24 +45,29 @@ struct MachineHealthReport: Sendable {
             let role = machines.first { $0.name == target.node }?.role
             switch outcome {
             case .failure(let error):
-                report.failedChecks.append("\(target.node) over SSH: \(error)")
+                report.failedChecks.append("cannot check \(target.node) over SSH: \(error)")
                 if role == nil { report.preUpgradeConfigs.add(error, of: target.node) }
             case .success((let facts, let files, let etcd)):
                 report.facts[target.node] = facts
                 if role == nil { report.preUpgradeConfigs.add(files, of: target.node, parse: parse) }
                 switch etcd {
                 case .none where role == .etcd:
-                    report.failedChecks.append("etcd on \(target.node): no etcd member is running on this machine")
+                    report.failedChecks.append(
+                        "cannot check etcd on \(target.node), because no etcd member is running there"
+                    )
                 case .none: break
                 case .report(let etcd): report.etcd[target.node] = etcd
                 case .failed(let reason), .down(let reason):
-                    report.failedChecks.append("etcd on \(target.node): \(reason)")
+                    report.failedChecks.append("cannot check etcd on \(target.node): \(reason)")
                 }
             }
         }
         if report.etcd.isEmpty, !members.isEmpty, report.failedChecks.isEmpty {
             report.failedChecks.append(
-                "etcd is not listening on any control-plane node: list external members under `machines`"
+                """
+                cannot check etcd, because it is not listening on any control-plane node; if etcd is external, list \
+                its hosts under `machines` in the config
+                """
             )
         }
         report.reachableMembers = try await reachableMembers(besides: report.etcd, runner)

@@ -63,9 +63,12 @@ struct MachinePreflightFindings: Sendable {
             let fix: LocalizableMessage =
                 switch kind {
                 case .file where sendsFolder:
-                    "put them in a directory on this host, and plan again with --input PACKAGES=FOLDER"
-                case .file: "copy them to the node, then plan again"
-                case .image: "push them to the registry that the node uses, or import them on the node"
+                    """
+                    put the missing packages in a directory on this host, and plan again with --input \
+                    PACKAGES=DIRECTORY
+                    """
+                case .file: "copy the missing files to the node, then plan again"
+                case .image: "push the missing images to the node's registry, or import them on the node"
                 }
             return Finding(
                 rule: .machineCheck,

@@ -61,8 +61,8 @@ package struct PlaybookFileUploader: Sendable {
             for text in step.uploads.flatMap({ [$0.file, $0.target] })
             where text.variableNames?.contains("RUN_ID") == true {
                 throw UserError(
-                    "step \u{201C}\(step.name)\u{201D}: the path \(text.text) contains RUN_ID, which is only set "
-                        + "during a run, so only `evenkeel run` can upload that file"
+                    "step \u{201C}\(step.name)\u{201D}: cannot upload in advance, because the path `\(text.text)` "
+                        + "uses RUN_ID, which is set only during `evenkeel run`"
                 )
             }
         }

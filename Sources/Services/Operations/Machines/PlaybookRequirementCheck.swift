@@ -32,7 +32,7 @@ struct PlaybookRequirementCheck {
         if unmet.isEmpty { return [] }
         let fix: LocalizableMessage =
             try suggestion().map { "use the matching playbook: --playbook \($0)" }
-            ?? "use a playbook that supports these nodes, or select other nodes"
+            ?? "use a playbook that supports the selected nodes, or leave out any unsupported nodes"
         return unmet.map { node, unmet in
             Finding(
                 rule: .playbookRequirement,
@@ -61,10 +61,10 @@ struct PlaybookRequirementCheck {
         } else {
             let mayBeEmpty = scripts.contains { $0.contains(/TARGET_VERSION:?[-+]|-[nz] "?\$\{?TARGET_VERSION/) }
             if mayBeEmpty || !scripts.contains(where: { $0.contains(name) }) { return nil }
-            problem = "uses $\(name), which is empty in `plan \(purpose.rawValue)`"
+            problem = "uses $\(name), which `plan \(purpose.rawValue)` leaves empty"
         }
-        return "playbook \(playbook.name) \(problem); if this is the right playbook, add `requires: {purpose: "
-            + "\(purpose.rawValue)}` to it"
+        return "playbook \(playbook.name) \(problem). If this is intended, silence this warning by adding `requires: "
+            + "{purpose: \(purpose.rawValue)}` to the playbook"
     }
 
     /// Returns the name of the built-in playbook that fits this plan and all its nodes. Nil if there is none.
@@ -93,19 +93,24 @@ struct PlaybookRequirementCheck {
         var unmet: [(key: String, problem: LocalizableMessage)] = []
         if !allowsPurpose(requires.purposes) {
             let wanted = Self.list(requires.purposes.map { "`plan \($0.rawValue)`" })
-            unmet.append(("purpose", "playbook \(name) is for \(wanted), not \("`plan \(purpose.rawValue)`")"))
+            unmet.append(("purpose", "playbook \(name) supports only \(wanted), not \("`plan \(purpose.rawValue)`")"))
         }
         if !allowsDistribution(requires.distributions) {
             let wanted = Self.list(requires.distributions.map(\.rawValue))
             let problem: LocalizableMessage =
                 distribution == nil
-                ? "playbook \(name) is for \(wanted), but no node reports that distribution"
-                : "playbook \(name) is for \(wanted), but this cluster is \(distributionName)"
+                ? "playbook \(name) requires \(wanted), but this cluster does not appear to run that distribution"
+                : "playbook \(name) requires \(wanted), but this cluster runs \(distributionName)"
             unmet.append(("distributions", problem))
         }
         if !requires.allows(system: node.systemImage) {
             let wanted = Self.list(requires.systems.map(\.rawValue))
-            unmet.append(("systems", "playbook \(name) is for \(wanted), but the node runs \(node.systemImage)"))
+            unmet.append(
+                (
+                    "systems",
+                    "playbook \(name) does not support this node's OS (supported: \(wanted); found: \(node.systemImage))"
+                )
+            )
         }
         return unmet
     }

@@ -28,15 +28,18 @@ struct ComparisonCoverage {
             )
         case .noRightToCreateProbePod?:
             return Self.note(
-                "no permission to create the probe pod, which is needed to check pod startup and pod connectivity",
+                """
+                you do not have permission to create the probe pod, which is needed to check pod startup and pod \
+                connectivity
+                """,
                 fix:
-                    "no action is needed if the user who runs the plan has the permissions in the current docs/rbac.yaml"
+                    "make sure that the credentials used for `evenkeel run` have the permissions in the current docs/rbac.yaml"
             )
         case .noRightToAskKubelet? where settings.policy.checkConnections:
             return Self.note(
-                "no permission for pods/log and pods/portforward on the probe pod, which a run needs to check kubectl logs and exec",
+                "you do not have permission for pods/log and pods/portforward on the probe pod; a run needs both to check that kubectl logs and exec work",
                 fix:
-                    "no action is needed if the user who runs the plan has the permissions in the current docs/rbac.yaml"
+                    "make sure that the credentials used for `evenkeel run` have the permissions in the current docs/rbac.yaml"
             )
         case .noRightToAskKubelet?, .noProbePod?, .noConnections?, nil: return nil
         }
@@ -46,7 +49,7 @@ struct ComparisonCoverage {
     private func connectionFinding(on nodes: [Node]) -> Finding? {
         guard let playbook else { return nil }
         let steps = playbook.stages.flatMap(\.steps).filter { $0.location == .node }
-        let addProbes: LocalizableMessage = "add `probes` to the config, so that a run tests your services"
+        let addProbes: LocalizableMessage = "add `probes` to the config to test your services during each run"
         if steps.isEmpty {
             return Self.note(
                 "machine and connectivity checks will be skipped, because the playbook does not log in to the nodes",
@@ -59,7 +62,7 @@ struct ComparisonCoverage {
         if !settings.policy.checkConnections {
             return Self.note(
                 "connectivity checks are disabled, because policy.checkConnections is false",
-                fix: "set it to true, unless your site forbids these tests"
+                fix: "set policy.checkConnections to true, unless your site forbids these checks"
             )
         }
         if gap == .noProbePod {

@@ -28,8 +28,9 @@ enum ComposePruneCheck {
                     ? prunesAll || prunesNamedVolumes : prunesNamedVolumes && words.contains("--volumes")
                 guard losesContainers || losesRecord else { continue }
                 throw UserError(
-                    "step \u{201C}\(step.name)\u{201D} runs `docker \(kind) prune`, which deletes the stopped "
-                        + "containers or Evenkeel's record of them: use `docker image prune`, or add a `--filter`"
+                    "step \u{201C}\(step.name)\u{201D} runs `docker \(kind) prune`, which could delete the containers "
+                        + "that Evenkeel stops for maintenance, or the volume that it needs to restart them. Use "
+                        + "`docker image prune`, or add a `--filter`"
                 )
             }
         }

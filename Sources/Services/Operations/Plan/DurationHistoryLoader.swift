@@ -6,7 +6,7 @@ import Rollout
 package import Storage
 import Support
 
-/// Loads the durations of earlier runs on this cluster from the local journal, to estimate how long a plan takes.
+/// Loads what a plan learns from the earlier runs in the local journal: their durations, and the updates that failed.
 package struct DurationHistoryLoader: Sendable {
     private let state: String?
     private let cluster: ClusterIdentity?
@@ -29,13 +29,28 @@ package struct DurationHistoryLoader: Sendable {
     /// Loads the durations of earlier runs. An unreadable journal is only reported, because a plan is valid without
     /// them.
     package func load(in context: OperationContext) async -> PastRunDurations {
-        guard state != nil || cluster != nil else { return PastRunDurations([]) }
-        return await load(in: context) {
-            let file = try StateFolder.journalPath(state: state, cluster: cluster ?? ClusterIdentity(""))
-            // Without `--state-dir`, a missing journal is normal: there might have been no run yet.
-            guard state != nil || FileManager.default.fileExists(atPath: file) else { return nil }
-            return try SQLiteJournal.openForReading(path: file)
+        await load(in: context, from: openJournal)
+    }
+
+    /// An unreadable journal is ignored, because ``load(in:)`` reports it.
+    func failedUpdates() async -> FailedUpdates {
+        let runs: [RunHistory]? = await tryOrLog {
+            guard let journal = try openJournal() else { return [] }
+            var runs: [RunHistory] = []
+            for record in try await journal.runs().prefix(Self.maxRuns) {
+                runs.append(try await RunHistory.read(record, from: journal, isLast: false))
+            }
+            return runs
         }
+        return FailedUpdates(runs ?? [])
+    }
+
+    private func openJournal() throws -> SQLiteJournal? {
+        guard state != nil || cluster != nil else { return nil }
+        let file = try StateFolder.journalPath(state: state, cluster: cluster ?? ClusterIdentity(""))
+        // Without `--state-dir`, a missing journal is normal: there might have been no run yet.
+        guard state != nil || FileManager.default.fileExists(atPath: file) else { return nil }
+        return try SQLiteJournal.openForReading(path: file)
     }
 
     /// Loads the durations of earlier runs from an open journal.
@@ -45,7 +60,7 @@ package struct DurationHistoryLoader: Sendable {
             guard let journal = try journal() else { return PastRunDurations([]) }
             return PastRunDurations(try await nodeReports(from: journal, at: context.time.now))
         } catch {
-            context.note("the time estimate ignores earlier runs: \(error)")
+            context.note("the time estimate ignores earlier runs, because they cannot be read: \(error)")
             return PastRunDurations([])
         }
     }

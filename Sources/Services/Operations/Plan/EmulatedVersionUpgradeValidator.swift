@@ -20,24 +20,29 @@ struct EmulatedVersionUpgradeValidator {
         servers = cluster.controlPlane.servers.keys.sorted()
         if servers.isEmpty {
             throw refuse(
-                "the control plane does not run on this cluster's nodes: contact whoever manages the control plane"
+                "the control plane does not run on this cluster's nodes, so Evenkeel cannot upgrade it"
             )
         }
         let versions = servers.compactMap { cluster.node($0).flatMap(cluster.apiVersion) }
         guard let from = cluster.serverVersion ?? versions.max() else {
-            throw refuse("the API server version is unknown: pass --server-version")
+            throw refuse("the API server version is unknown; pass --server-version")
         }
         if let emulated = cluster.emulatedVersion, emulated.minor != from.minor {
-            throw refuse("the API server already emulates \(emulated): finish or roll back that trial first")
+            throw refuse("the API server already emulates \(emulated); finish or roll back that trial upgrade first")
         }
         guard target.minorsAhead(of: from) == 1 else {
             throw refuse(
-                "can only upgrade by one minor version, but \(target) is not the next minor version after \(from)"
+                """
+                a trial upgrade must advance exactly one minor version, but \(target) is not the next minor version \
+                after \(from)
+                """
             )
         }
-        if from < Self.first { throw refuse("requires \(Self.first) or later, but the API server runs \(from)") }
+        if from < Self.first {
+            throw refuse("a trial upgrade requires Kubernetes \(Self.first) or later, but the API server runs \(from)")
+        }
         if target.patch == nil {
-            throw refuse("requires a patch version: use --to \(target.major).\(target.minor).PATCH")
+            throw refuse("a trial upgrade requires a patch version; use --to \(target.major).\(target.minor).PATCH")
         }
         step = EmulatedVersionUpgradePhase(.trial, from: from, to: target)
     }
@@ -46,7 +51,12 @@ struct EmulatedVersionUpgradeValidator {
     /// and it emulates the old version.
     func apply(to request: inout PlanRequest) throws {
         if let node = servers.first(where: request.skippedNodes.contains) {
-            throw CommandError("--trial: the config skips \(node), but the whole control plane must take part")
+            throw CommandError(
+                """
+                a trial upgrade (--trial) must cover every control-plane node, but the config skips \(node); remove \
+                that node from policy.skip
+                """
+            )
         }
         request.trialPhase = step
         request.nodeNames = servers

@@ -18,14 +18,18 @@ package struct IntermediateUpgradeVersions {
         for text in texts {
             func refuse(_ reason: String) -> UserError { UserError("--through \(text): \(reason)", isUsageError: true) }
             guard let stop = Version(text), stop.patch != nil else {
-                throw refuse("not a full version: include the patch, as in 1.35.6")
+                throw refuse("the patch version is missing; use a full version such as 1.35.6")
             }
             guard stop.major == target.major, stop.minor < target.minor else {
-                throw refuse("must be an earlier minor version than \(target): remove this option")
+                throw refuse(
+                    """
+                    this version must be from an earlier minor release than the target (\(target)); remove this option
+                    """
+                )
             }
             if let other = found.first(where: { $0.minor == stop.minor }) {
                 throw refuse(
-                    "the upgrade passes through v\(stop.major).\(stop.minor) only once, and \(other) is already specified"
+                    "only one v\(stop.major).\(stop.minor) patch release is allowed, and \(other) is already specified"
                 )
             }
             found.append(stop)
@@ -41,8 +45,10 @@ package struct IntermediateUpgradeVersions {
             UpgradePath(of: $0, in: cluster)?.versionSteps.map(\.workers.count).reduce(0, +) ?? 0
         }
         guard drains[0] > drains[1] else { return nil }
-        return "workers go through every minor version, as \(cluster.skewPolicy.name) requires: \(drains[0]) drains, "
-            + "or \(drains[1]) with --skip-minors"
+        return
+            "workers are upgraded one minor version at a time, the only path that \(cluster.skewPolicy.name) supports "
+            + "(\(drains[0]) drains). --skip-minors reduces this to \(drains[1]) drains, but that path is "
+            + "unsupported"
     }
 
     /// Lists the `--through` versions that no node will install; nil if there are none. For example, a node on 1.34.1
@@ -53,6 +59,6 @@ package struct IntermediateUpgradeVersions {
         if unused.isEmpty { return nil }
         let hopVersions = path.versionSteps.map { "\($0.version)" }.joined(separator: ", ")
         let options = unused.map { "--through \($0)" }.joined(separator: " ")
-        return "\(options): no node is upgraded to this version (the upgrade passes through \(hopVersions))"
+        return "ignoring \(options): not on the upgrade path (\(hopVersions))"
     }
 }

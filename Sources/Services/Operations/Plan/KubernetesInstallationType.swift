@@ -30,7 +30,7 @@ extension KubernetesInstallationType {
         upgrade: .playbook("kubeadm-upgrade"),
         guide: "upgrading.md"
     )
-    package static let kubeadmFiles = plainFiles("kubeadm as plain files")
+    package static let kubeadmFiles = plainFiles("kubeadm from standalone binaries")
     package static let kubespray = KubernetesInstallationType(
         name: "Kubespray",
         upgrade: .playbook("kubespray-upgrade"),

@@ -73,8 +73,8 @@ struct LoadBalancerCheck: Sendable {
                 rule: .lastServer,
                 severity: .obstacle,
                 node: node,
-                message: "\(node) hosts the last healthy server of \(backend.name) in the load balancer: \(last)",
-                fix: "bring one of these servers UP in the load balancer, and plan again: \(broken)"
+                message: "\(node) hosts the last healthy server in load balancer backend \(backend.name) (\(last))",
+                fix: "restore another server in that backend (\(broken)), then plan again"
             )
         }
     }

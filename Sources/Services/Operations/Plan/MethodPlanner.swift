@@ -26,7 +26,10 @@ struct MethodPlanner {
             let trials = firstOfEachKind(among: others.filter { InPlaceProof.suitsTrial($0, cluster) })
             for node in others where !groups.isTested(groups.group(of: node), by: trials.map(groups.group)) {
                 let reason: LocalizableMessage =
-                    "no node of its kind runs only replicated pods, as an in-place trial requires"
+                    """
+                    an in-place update must first be tested on a node of the same type that runs only replicated pods, \
+                    and there is none
+                    """
                 choices[node] = .init(.drain, because: reason, isProof: true)
             }
             for node in witnesses { choices[node] = .init(.drain, because: InPlaceProof.witnessReason, isProof: true) }
@@ -38,10 +41,13 @@ struct MethodPlanner {
     /// Nil if the machine has told nothing, so that the run has to ask.
     private func choiceWithoutProof(for node: String) -> PlannedMethods.Choice? {
         guard let observed = observations[node] else { return nil }
-        if !observed.needsMaintenance { return .init(.nothing, because: "it is up to date") }
+        if !observed.needsMaintenance { return .init(.nothing, because: "the node is up to date") }
         if observed.willReboot == true {
             let update = observed.packages?.first { $0.needsReboot == true }
-            return .init(.drainAndReboot, because: update.map { "\($0.name) needs a reboot" } ?? "a reboot is pending")
+            return .init(
+                .drainAndReboot,
+                because: update.map { "updating \($0.name) requires a reboot" } ?? "a reboot is pending"
+            )
         }
         if plan.policy.alwaysDrain { return .init(.drain, because: "policy.alwaysDrain is set") }
         return observed.inPlaceObstacle.map { $0.choice(for: node, in: cluster) }

@@ -46,7 +46,7 @@ struct NodeLimitValidator {
     private func checkSkipList() throws {
         for name in settings.policy.skippedNodes where !settings.machines.contains(where: { $0.name == name }) {
             guard let problem = NodeNameValidator.problem(of: name, in: cluster) else { continue }
-            throw UserError("\(file): policy.skip: \(name): \(problem), or remove it")
+            throw UserError("\(file): policy.skip lists `\(name)`, but there is \(problem) or remove the entry")
         }
     }
 
@@ -63,7 +63,7 @@ struct NodeLimitValidator {
                 case .name(let pattern): pattern.description
                 case .label(let selector): selector.text
                 }
-            throw UserError("\(file): nodes: `\(match)` matches no node: fix or remove the entry")
+            throw UserError("\(file): the `nodes` entry `\(match)` matches no node; fix or remove the entry")
         }
     }
 }

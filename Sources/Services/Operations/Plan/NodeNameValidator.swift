@@ -31,6 +31,6 @@ package enum NodeNameValidator {
     private static func advice(in cluster: Cluster) -> String {
         let known = cluster.nodes.prefix(8).map(\.name).joined(separator: ", ")
         return
-            "no such node in the cluster: fix the name (available: \(known)\(cluster.nodes.count > 8 ? ", …" : ""))"
+            "no such node in the cluster (available: \(known)\(cluster.nodes.count > 8 ? ", …" : "")). Fix the name"
     }
 }

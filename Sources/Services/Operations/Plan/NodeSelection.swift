@@ -22,16 +22,19 @@ package struct NodeSelection: Sendable {
         for name in nodes {
             let conflict: String? =
                 if request.skippedNodes.contains(name) {
-                    "skipped by --skip or the config"
+                    "this node is excluded by --skip or the config"
                 } else if request.nodeNames?.contains(name) == false {
-                    "not in the playbook's `nodes`"
+                    "this node is not in the playbook's `nodes` list"
                 } else if let node = cluster.node(name), !request.selector.matches(node.labels) {
-                    "does not match --selector"
+                    "this node does not match --selector"
                 } else {
                     nil
                 }
             if let conflict {
-                throw CommandError("--node \(name): \(conflict); remove one of the conflicting settings", code: .usage)
+                throw CommandError(
+                    "--node \(name): \(conflict); change that setting, or remove the node from --node",
+                    code: .usage
+                )
             }
         }
         request.nodeNames = nodes
@@ -41,8 +44,8 @@ package struct NodeSelection: Sendable {
         guard let selector else { return LabelSelector() }
         guard let parsed = LabelSelector(text: selector) else {
             throw CommandError(
-                "--selector \(selector): not a valid label selector: use the form pool=gpu,!spot or 'pool in (a, b)', "
-                    + "without patterns or inner quotes",
+                "--selector `\(selector)` is not a valid label selector: use the form pool=gpu,!spot or 'pool in (a, "
+                    + "b)', without wildcards or inner quotes",
                 code: .usage
             )
         }
@@ -58,7 +61,9 @@ package struct NodeSelection: Sendable {
         guard let allowed = request.nodeNames,
             !allowed.compactMap(cluster.node).contains(where: { request.selector.matches($0.labels) })
         else { return nil }
-        return "--selector \(selector) matches none of the playbook's `nodes`: change the selector or the playbook"
+        return """
+            --selector \(selector) matches no node in the playbook's `nodes` list: change the selector or the playbook
+            """
     }
 
     /// Creates the plan request for the selected nodes.

@@ -13,7 +13,7 @@ enum PackageVersionCheck {
         let typed = version.description.dropFirst()
         let plain = typed.dropLast(version.suffix.count)
         throw CommandError(
-            "\(option) \(typed) is a package version: use the Kubernetes version, \(plain)",
+            "\(option) \(typed) is a package version; use the Kubernetes version (\(plain)) instead",
             code: .usage
         )
     }

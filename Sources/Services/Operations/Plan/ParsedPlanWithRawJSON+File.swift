@@ -14,9 +14,9 @@ extension ParsedPlanWithRawJSON {
         guard let data = try UserSpecifiedFileReader.contents(of: path, limit: UserSpecifiedFileReader.largeMaxBytes)
         else {
             if PlaybookCatalog.names.contains(path) { throw playbookError(path) }
-            throw UserError("\(path): no such plan: create one with `evenkeel plan … --save FILE`")
+            throw UserError("plan file \(path) does not exist: create one with `evenkeel plan … --save FILE`")
         }
-        if data.isEmpty { throw UserError("\(path): empty file: save the plan again") }
+        if data.isEmpty { throw UserError("\(path) is empty: save the plan again") }
         let text = try TextFileDecoder.decode(data, of: path)
         do { return try ParsedPlanWithRawJSON(text: text, named: path) } catch {
             let lines = text.prefix(1 << 20).split(whereSeparator: \.isNewline)
@@ -26,7 +26,7 @@ extension ParsedPlanWithRawJSON {
 
     private static func playbookError(_ path: String) -> any Error {
         UserError(
-            "\(path): this is a playbook, not a plan: first run `evenkeel plan maintenance --playbook "
+            "\(path) is a playbook, not a plan: create a plan first with `evenkeel plan maintenance --playbook "
                 + "\(ShellCommandFormatter.quoted(path)) --save plan.json` or `evenkeel plan upgrade`"
         )
     }
@@ -36,9 +36,9 @@ extension ParsedPlanWithRawJSON {
         let source = try read(path)
         if source.plan.anonymizedAt == nil { return source }
         throw UserError(
-            "\(path) was made from an anonymous snapshot: send the plan to the agent with `evenkeel order make`, or "
-                + "restore the real names with `evenkeel verify \(ShellCommandFormatter.quoted(path)) --names "
-                + "names.tsv --save site-plan.json`"
+            "\(path) was made from an anonymized snapshot, so it cannot be run directly: send the plan to the agent "
+                + "with `evenkeel order make`, or restore the real names with `evenkeel verify "
+                + "\(ShellCommandFormatter.quoted(path)) --names names.tsv --save site-plan.json`"
         )
     }
 
@@ -49,7 +49,10 @@ extension ParsedPlanWithRawJSON {
             let names = AnonymizedNameMap(text: try TextFileDecoder.decode(data, of: path))
         else {
             throw UserError(
-                "\(path): not a names file: pass the file written by `evenkeel snapshot --names`"
+                """
+                \(path) does not contain a mapping of anonymized names; pass the file written by `evenkeel snapshot \
+                --names`
+                """
             )
         }
         do { return try restored(with: names) } catch let userError as UserError {

@@ -11,12 +11,15 @@ extension PastRunDurations {
             switch maintenanceCount {
             case 0: ""
             case 1..<Self.minSamples:
-                "; earlier runs measured \(maintenanceCount, "node"), but \(Self.minSamples) are needed"
+                """
+                . These are defaults, because earlier runs cover only \(maintenanceCount, "node") and measured times \
+                require at least \(Self.minSamples)
+                """
             default: "; measured on \(maintenanceCount) nodes in earlier runs"
             }
         return
-            "Time: \(steps.round.text) per round of evictions, \(steps.maintenance.text) per node for the playbook, "
-            + "\(steps.recovery.text) for workloads to recover after a wave\(source)."
+            "Estimated times: \(steps.round.text) per round of evictions, \(steps.maintenance.text) per node for the "
+            + "playbook, and \(steps.recovery.text) for workloads to recover after a wave\(source)."
     }
 }
 

@@ -67,8 +67,8 @@ package struct PlanExecutionOutline {
     private static func text(of task: BetweenWavesTask, in playbook: Playbook?) -> LocalizableMessage {
         if let machine = task.machine { return "machine \(machine.name) (\(machine.role.rawValue))" }
         return playbook?.onceSteps.first { $0.step.name == task.name }?.step.location == .operator
-            ? "once: \(task.name) (on the operator's host)"
-            : "once: \(task.name) (on the first control-plane node)"
+            ? "run-once step: \(task.name) (on the operator's host)"
+            : "run-once step: \(task.name) (on the first control-plane node)"
     }
 
     /// Returns the add-on upgrades that the plan needs. `place` is the position in the outline, for example after the
@@ -84,7 +84,7 @@ package struct PlanExecutionOutline {
             let releases = upgrade.releases.map { "\($0)" as LocalizableMessage }
             let choice: LocalizableMessage =
                 releases.isEmpty
-                ? "(no known release)" : releases.dropFirst().reduce(releases[0]) { "\($0) or \($1)" }
+                ? "(no known compatible release)" : releases.dropFirst().reduce(releases[0]) { "\($0) or \($1)" }
             return (
                 BetweenWavesTask(name: upgrade.addOn, point: point, version: version),
                 "add-on due: \(upgrade.addOn) \(choice)"

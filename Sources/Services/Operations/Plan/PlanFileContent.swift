@@ -22,7 +22,7 @@ package struct PlanFileContent: Encodable {
         do { try UserSpecifiedOutputFile(file).write(Data(text.utf8)) } catch {
             DebugLog.dropped(error)
             throw UserError(
-                "--save \(file): cannot write the file: choose an existing directory that you can write to"
+                "cannot write the plan to \(file): check that the directory exists and is writable"
             )
         }
     }

@@ -68,6 +68,7 @@ package struct PlanOperation: Sendable {
         builder.comparisonGap = gap
         if source == .live { builder.balancer = try await .read(settings, through: access, in: cluster) }
         if checksMachines {
+            builder.failedUpdates = await history.failedUpdates()
             builder.preflight = SSHPreflightChecks(
                 try access.ssh(settings),
                 become: settings.ssh.become,
@@ -146,7 +147,7 @@ package struct PlanOperation: Sendable {
         guard onlyNeeded else { return MaintenanceNeededCheckResults() }
         guard let playbook, playbook.hasNeededScript else {
             throw CommandError(
-                "--only-needed: the playbook has no `needed` script: add one, or remove this option",
+                "--only-needed requires a `needed` script, but the playbook has none: add one, or remove this option",
                 code: .usage
             )
         }

@@ -22,8 +22,8 @@ extension PlanRequest {
             let left = otherMachines.first(where: { $0.role == .controller })
         else { return }
         throw UserError(
-            "the plan omits controller \(left.name), but no kubelet may be newer than its API server: include all "
-                + "controllers in this upgrade",
+            "the plan omits controller \(left.name), whose API server must not be older than the kubelets: include "
+                + "all controllers in this upgrade",
             isUsageError: true
         )
     }

@@ -12,7 +12,10 @@ extension Planner {
         case .verified: return plan
         case .replaced(let other, let violation):
             context.note(
-                "the best plan failed verification, so an earlier, verified one is used: \(violation)"
+                """
+                falling back to an earlier, verified plan, because the optimized plan failed verification: \
+                \(violation)
+                """
             )
             return other
         case .refused(let violation):

@@ -18,7 +18,7 @@ extension RunLengthEstimate {
         let hasDelay = possibleDelay >= Self.shortestNamedDelay
         if known.isEmpty, !hasDelay { return nil }
         var text =
-            "The estimate uses \((known.isEmpty ? ["default timings"] : known).joined(separator: ", ")) and the playbook's steps."
+            "The estimate is based on \((known.isEmpty ? ["default timings"] : known).joined(separator: ", ")) and the playbook's steps."
         if !assumptions.isEmpty { text += " Assumed: \(assumptions.joined(separator: "; "))." }
         if hasDelay { text += " Jobs or slow shutdowns can add \(Self.text(possibleDelay))." }
         return text
@@ -26,16 +26,18 @@ extension RunLengthEstimate {
 
     /// The parts of the estimate, for `--verbose`.
     var details: String {
-        "Time: about \(Self.text(longestDrain)) for the longest drain, and \(Self.text(longestMaintenance)) for the "
-            + "longest node maintenance."
+        "The longest drain should take about \(Self.text(longestDrain)), and the longest node maintenance about "
+            + "\(Self.text(longestMaintenance))."
     }
 
     private var assumptions: [String] {
         var parts: [String] = []
         if assumesAllNodesNeedWork { parts.append("no node is skipped") }
-        if assumesUpdates { parts.append("a typical number of updates") }
+        if assumesUpdates { parts.append("the nodes have a typical number of package updates") }
         if let assumedReboot { parts.append("a reboot takes \(Self.text(assumedReboot))") }
-        if !parts.isEmpty, !hasAskedMachines { parts[parts.count - 1] += " (--ssh queries the machines)" }
+        if !parts.isEmpty, !hasAskedMachines {
+            parts[parts.count - 1] += " (pass --ssh to base the estimate on data from the machines)"
+        }
         if let step = guessedSteps.first {
             let others = guessedSteps.count > 1 ? " and \((guessedSteps.count - 1).counted("other step"))" : ""
             parts.append("the commands in \u{201C}\(step)\u{201D}\(others) are quick")

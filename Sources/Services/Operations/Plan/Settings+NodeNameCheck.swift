@@ -19,8 +19,8 @@ extension Settings {
             let names = cluster.nodes.map(\.name).sorted()
             let known = names.prefix(8).joined(separator: ", ") + (names.count > 8 ? ", …" : "")
             throw UserError(
-                "\(file ?? "evenkeel.yaml"): nodes: the cluster has no node `\(pattern)`: fix the name (available: "
-                    + "\(known)), or remove the entry"
+                "\(file ?? "evenkeel.yaml"): `nodes` lists `\(pattern)`, but the cluster has no such node (available: "
+                    + "\(known)); fix the name, or remove the entry"
             )
         }
     }
@@ -39,8 +39,8 @@ extension Settings {
             guard let node = cluster.node(machine.name) ?? same else { continue }
             let shared = node.name == machine.name ? "name" : "address"
             throw UserError(
-                "\(file): machines: `\(machine.name)` has the same \(shared) as node \(node.name): list only external "
-                    + "hosts, each with a unique name"
+                "\(file): the `machines` entry `\(machine.name)` has the same \(shared) as node \(node.name); list "
+                    + "only hosts outside the cluster, each with a unique name"
             )
         }
     }

@@ -13,7 +13,10 @@ extension Settings {
         let named = objectives.map { WorkloadSLO($0, labels: labels) }
         return zip(named, ObjectiveIndex(named).distribute(workloads) { $0 }).filter { $1.isEmpty }.map(\.0)
             .map {
-                "\(file ?? "evenkeel.yaml"): objectives: the cluster has no workload `\($0.name)`: fix the name"
+                """
+                \(file ?? "evenkeel.yaml"): `objectives` refers to `\($0.name)`, which matches no workload in the \
+                cluster; fix the name
+                """
             }
     }
 }

@@ -14,7 +14,7 @@ struct UnmatchedNodeSelectorExplainer {
     /// A message that suggests existing labels. Nil if the selector matches a node.
     var problem: String? {
         if cluster.nodes.isEmpty || cluster.nodes.contains(where: { selector.matches($0.labels) }) { return nil }
-        return "matches no node: \(hint)"
+        return "matches no node, because \(hint)"
     }
 
     private var hint: String {
@@ -24,15 +24,15 @@ struct UnmatchedNodeSelectorExplainer {
         for requirement in selector.matchExpressions {
             guard let values = labels[requirement.key] else {
                 return
-                    "no node has the label \(requirement.key); available: \(nearest(to: requirement.key, in: labels.keys.sorted()))"
+                    "no node has the label `\(requirement.key)` (available: \(nearest(to: requirement.key, in: labels.keys.sorted())))"
             }
             if !cluster.nodes.contains(where: { requirement.matches($0.labels) }) {
                 let wanted = requirement.values.first ?? ""
                 return
-                    "no node matches the requirement on label \(requirement.key); existing values: \(nearest(to: wanted, in: values.sorted()))"
+                    "no node meets the requirement on label `\(requirement.key)` (existing values: \(nearest(to: wanted, in: values.sorted())))"
             }
         }
-        return "each requirement matches some nodes, but no node matches all of them"
+        return "no node meets all of the requirements at once"
     }
 
     /// Lists the words that are most similar to `word`.

@@ -40,10 +40,12 @@ package struct UpgradeFinalizationOrRollbackPlanner {
             trial.kind == .trial
         else { throw noTrial() }
         guard history.state == .finished else {
-            throw CommandError("\(option): the trial \(history.record.id) has not finished: see `evenkeel status`")
+            throw CommandError(
+                "\(option): the trial upgrade (\(history.record.id)) has not finished; see `evenkeel status`"
+            )
         }
         if try await !journal.wasStartedHere(history.record.id) {
-            let source = "the trial \(history.record.id), which was taken over or imported,"
+            let source = "the trial upgrade (\(history.record.id)), which was started elsewhere,"
             try LocallyExecutedPlaybookSteps(of: history.plan.playbook)?.requirePermission(
                 settings.allowOperatorSteps,
                 from: source
@@ -83,7 +85,12 @@ package struct UpgradeFinalizationOrRollbackPlanner {
     }
 
     private func noTrial() -> CommandError {
-        CommandError("\(option): no trial is open: start one with `evenkeel plan upgrade --trial`")
+        CommandError(
+            """
+            \(option) requires a trial upgrade, but none is in progress: start one with `evenkeel plan upgrade \
+            --trial`
+            """
+        )
     }
 
     private func plan(after trial: EmulatedVersionUpgradePhase, _ old: Plan, on cluster: Cluster) throws -> Plan {
@@ -115,8 +122,11 @@ package struct UpgradeFinalizationOrRollbackPlanner {
         if let node = servers.sorted().first(where: { !plan.nodes.contains($0) }) {
             let causes = plan.obstacles.filter { $0.rule != .controlPlaneFirst }
             let obstacle = causes.first { $0.node == node } ?? causes.first
-            let why = obstacle.map { "\($0.message): \($0.fix)" } ?? "the node is not part of the plan"
-            throw CommandError("\(option): \(node) cannot be taken out of service now: \(why)", code: .nothingPlanned)
+            let why = obstacle.map { "\($0.message): \($0.fix)" } ?? "the plan that it generated leaves that node out"
+            throw CommandError(
+                "\(option) must cover every control plane node, but cannot take \(node) out of service because \(why)",
+                code: .nothingPlanned
+            )
         }
         return plan
     }

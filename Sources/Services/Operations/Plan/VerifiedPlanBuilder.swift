@@ -19,6 +19,7 @@ struct VerifiedPlanBuilder: Sendable {
     /// Findings from checks that have already run on the nodes over SSH.
     var machineFindings: [Finding] = []
     var balancer = LoadBalancerCheck()
+    var failedUpdates = FailedUpdates()
     /// What the live cluster keeps a run from comparing.
     var comparisonGap: ComparisonGap?
 
@@ -71,7 +72,7 @@ struct VerifiedPlanBuilder: Sendable {
             context.notify(.paragraph("evenkeel: warning: \(warning)"))
         }
         planner.machineFindings = machineFindings + unmet + balancer.obstacles
-        var best = try await context.progress.during("searching for the best node order") { [planner] in planner.plan()
+        var best = try await context.progress.during("searching for the best drain order") { [planner] in planner.plan()
         }
         try playbook?.checkVersions(of: best)
         // Skip the preflight checks if no node meets the playbook's requirements. The checks would only report the same
@@ -80,7 +81,7 @@ struct VerifiedPlanBuilder: Sendable {
         let checked = fitsNoNode ? nil : try await preflight?.check(best, playbook, in: cluster, context)
         if let found = checked?.findings, !found.isEmpty {
             planner.machineFindings += found
-            best = try await context.progress.during("searching for the best node order") { [planner] in planner.plan()
+            best = try await context.progress.during("searching for the best drain order") { [planner] in planner.plan()
             }
         }
         var plan = try await context.progress.during("verifying the plan") { [planner, best] in
@@ -103,6 +104,7 @@ struct VerifiedPlanBuilder: Sendable {
         plan.updates = PlannedUpdates(
             byNode: estimator.observations.compactMapValues(\.packages).filter { machines.contains($0.key) }
         )
+        if let warning = failedUpdates.warning(for: plan.updates) { plan.findings.append(warning) }
         if let playbook, plan.hasChoiceOfMethod(with: playbook.playbook, on: cluster.wording) {
             plan.methods = MethodPlanner(plan, in: cluster, estimator.observations).methods
             for node in plan.methods?.nodes(where: { $0.method == .drainAndReboot }) ?? [] {
@@ -131,7 +133,9 @@ struct VerifiedPlanBuilder: Sendable {
             estimator,
             hasResetCommand: settings.nodeCommands.reset != nil
         )
-        let unchecked = UncheckedTopic.allCases.filter { $0.applies(to: plan, in: cluster) }
+        let unchecked = UncheckedTopic.allCases.filter {
+            $0.applies(to: plan, in: cluster, checksMachines: checked != nil)
+        }
         notes.notChecked = unchecked.isEmpty ? nil : unchecked.map(\.rawValue)
         notes.requiredFiles = checked.flatMap { $0.requiredFiles.isEmpty ? nil : $0.requiredFiles }
         if playbook == nil { notes.suggestedPlaybook = try fit.suggestion() }

@@ -80,7 +80,7 @@ extension ChosenPlaybook {
                 try await shell.runNeededScript($0, on: target, variables: variables, takesLock: false)
             }
         }
-        try answers.requireUninterrupted("nothing was planned")
+        try answers.requireUninterrupted("no plan was created")
         var result = MaintenanceNeededCheckResults()
         var failures: [(node: String, reason: String)] = []
         for (target, outcome) in answers {

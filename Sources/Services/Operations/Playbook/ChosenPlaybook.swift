@@ -80,7 +80,7 @@ package struct ChosenPlaybook: Sendable {
         }
         throw UserError(
             "playbook \(playbook.name) cannot install \(incomplete.joined(separator: ", ")) without a patch version: "
-                + "use, for example, \(options.joined(separator: " "))",
+                + "specify one, as in \(options.joined(separator: " "))",
             isUsageError: true
         )
     }

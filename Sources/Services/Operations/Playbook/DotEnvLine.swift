@@ -17,7 +17,7 @@ struct DotEnvLine {
         if let export = rest.prefixMatch(of: /export[ \t]+/) { rest = rest[export.range.upperBound...] }
         guard let sign = rest.firstIndex(of: "="), sign != rest.startIndex,
             !rest[..<sign].contains(where: \.isWhitespace)
-        else { throw UserError("invalid line: use NAME=VALUE") }
+        else { throw UserError("invalid line; use the form NAME=VALUE") }
         name = String(rest[..<sign])
         rest = rest[sign...].dropFirst()
         value = rest.hasPrefix("'") || rest.hasPrefix("\"") ? try Self.word(rest) : try Self.plain(rest)
@@ -44,7 +44,7 @@ struct DotEnvLine {
         // tilde), `A=x;` (dropped semicolon) and `A=x B=y` (second variable).
         let hasSyntax = value.contains(/^[ \t]|(^|:)~(\/|$)|;$|[ \t;][A-Za-z_][A-Za-z0-9_]*=/)
         let isAmbiguous = hasQuoting || hasComment || hasSyntax || value.indices.contains { isExpansion(value[$0...]) }
-        if isAmbiguous { throw UserError("a shell would not read this value literally: \(advice)") }
+        if isAmbiguous { throw UserError("a shell would not read this value literally; \(advice)") }
         return String(value)
     }
 
@@ -54,10 +54,10 @@ struct DotEnvLine {
         var quote: Character?
         while quote != nil || !isEnd(rest) {
             if quote != "'", isExpansion(rest) {
-                throw UserError("a shell would expand part of this value: \(advice)")
+                throw UserError("a shell would expand part of this value; \(advice)")
             }
             guard let character = rest.popFirst() else {
-                throw UserError("unterminated quote: close it on this line")
+                throw UserError("unterminated quote; add the closing quote on the same line")
             }
             if character == quote {
                 quote = nil
@@ -66,7 +66,7 @@ struct DotEnvLine {
             } else if character == "\\", quote != "'", let next = rest.first, quote == nil || "$`\"\\".contains(next) {
                 value.append(rest.removeFirst())
             } else if quote == nil, " \t;&|<>()\\".contains(character) {
-                throw UserError("unexpected text after the value: \(advice)")
+                throw UserError("unexpected text after the value; \(advice)")
             } else {
                 value.append(character)
             }

@@ -7,7 +7,7 @@ enum PlaybookInputParser {
     static func read(_ inputs: [String]) throws -> [String: String] {
         try inputs.reduce(into: [:]) { values, input in
             guard let (name, value) = pair(input) else {
-                throw UserError("--input \(input): use NAME=VALUE", isUsageError: true)
+                throw UserError("invalid --input `\(input)`: use the form NAME=VALUE", isUsageError: true)
             }
             values[name] = value
         }
@@ -15,7 +15,7 @@ enum PlaybookInputParser {
 
     /// Reads a file with lines of `NAME=VALUE`; see ``DotEnvLine``.
     static func read(file: String) throws -> [String: String] {
-        let text = try OwnerOnlyFileReader.text(of: file, what: "NAME=VALUE lines")
+        let text = try OwnerOnlyFileReader.text(of: file, what: "playbook's NAME=VALUE inputs")
         let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         return try lines.enumerated().reduce(into: [:]) { values, line in
             let place = "\(file):\(line.offset + 1)"
@@ -24,7 +24,12 @@ enum PlaybookInputParser {
             do { parsed = try DotEnvLine(line: line.element) } catch { throw UserError("\(place): \(error)") }
             guard let parsed else { return }
             if let earlier = values.updateValue(parsed.value, forKey: parsed.name), earlier != parsed.value {
-                throw UserError("\(place): \(parsed.name) has a different value on an earlier line: remove one of them")
+                throw UserError(
+                    """
+                    \(place): \(parsed.name) is already set to a different value on an earlier line; remove one of \
+                    the two lines
+                    """
+                )
             }
         }
     }
@@ -51,8 +56,8 @@ extension Playbook {
     func refuseSecrets(in providedInputs: [String: String]) throws {
         guard let secret = secretInputs.first(where: { providedInputs[$0] != nil }) else { return }
         throw UserError(
-            "--input \(secret) is a secret, and any user on this host can read command lines: pass the value to "
-                + "`evenkeel run` with --input-file, or enter it when prompted",
+            "--input \(secret) is a secret, and command lines are visible to all users on this host: pass the value "
+                + "to `evenkeel run` with --input-file, or enter it when prompted",
             isUsageError: true
         )
     }

@@ -16,6 +16,6 @@ extension PlaybookStoredInPlan {
 
 extension LocallyExecutedPlaybookSteps {
     var warning: LocalizableMessage {
-        "This playbook runs code on the operator's host, with the operator's keys: \(text)."
+        "This playbook runs code on the operator's host, with access to the operator's keys (steps: \(text))."
     }
 }

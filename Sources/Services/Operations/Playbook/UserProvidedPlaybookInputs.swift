@@ -42,7 +42,7 @@ extension PlaybookWithInputs {
         try playbook.refuseSecrets(in: provided)
         var values = (plan.playbook?.inputs ?? [:]).merging(provided) { $1 }
         if let file = inputs.file {
-            let read = playbook.resolvingPaths(in: try Self.read(file, in: context), relativeTo: folder)
+            let read = playbook.resolvingPaths(in: try PlaybookInputParser.read(file: file), relativeTo: folder)
             if let name = provided.keys.sorted().first(where: { read[$0] != nil && read[$0] != provided[$0] }) {
                 throw UserError(
                     "--input \(name) conflicts with the value in \(file): remove one of the values",
@@ -67,7 +67,7 @@ extension PlaybookWithInputs {
         keptIn file: String?,
         in context: OperationContext
     ) throws -> [String: String] {
-        let stored = missing.isEmpty ? [:] : try file.map { try read($0, in: context) } ?? [:]
+        let stored = missing.isEmpty ? [:] : try file.map { try PlaybookInputParser.read(file: $0) } ?? [:]
         var values: [String: String] = [:]
         for input in missing {
             if let value = stored[input.name] {
@@ -78,15 +78,11 @@ extension PlaybookWithInputs {
             } else if input.required {
                 throw UserError(
                     "the playbook's secret \(input.name) is missing: pass --input-file FILE, or set `secrets` in the "
-                        + "config; the file needs mode 600 and a line \(input.name)=VALUE"
+                        + "config. The file must have mode 600 and contain the line \(input.name)=VALUE"
                 )
             }
         }
         return values
-    }
-
-    private static func read(_ file: String, in context: OperationContext) throws -> [String: String] {
-        try PlaybookInputParser.read(file: file)
     }
 
     /// Loads the plan's playbook. Every plan needs a playbook, except a plan that removes a node.

@@ -41,7 +41,7 @@ package struct AvailabilityHistoryLoader: Sendable {
         var recorded = try await RecordedRunSelection(beside: file, now: now)
         var period = period
         if let run, recorded.journal != nil { period = try await self.period(of: run, among: recorded, zone, file) }
-        guard let period else { throw UserError("\(file): no run is recorded: specify a period, such as --last 30d") }
+        guard let period else { throw UserError("no run is recorded in \(file): specify a period, such as --last 30d") }
         var time = horizon(of: period, lookingBack)
         let work = recorded.runs.map(\.outline.time)
         time.start = AvailabilityHistory.earliestRelevantInstant(ofWork: work, reachingTo: time.start)

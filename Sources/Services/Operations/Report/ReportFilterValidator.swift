@@ -38,6 +38,6 @@ struct ReportFilterValidator {
         if known.isEmpty || known.contains(where: isMeant) { return nil }
         let names =
             known.prefix(Self.maxListedNames).joined(separator: ", ") + (known.count > Self.maxListedNames ? ", …" : "")
-        return "\(option): no such \(kind) is recorded: fix the name (available: \(names))"
+        return "\(option) matches no recorded \(kind) (available: \(names))"
     }
 }

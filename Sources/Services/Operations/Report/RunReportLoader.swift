@@ -27,7 +27,7 @@ package enum RunReportLoader {
         let observationsPath = HealthObservationDatabase.path(beside: file)
         if !FileManager.default.fileExists(atPath: file), FileManager.default.fileExists(atPath: observationsPath) {
             throw CommandError(
-                "\(observationsPath) has data from `evenkeel watch`, but no run: specify a period, as in `evenkeel report --last 30d`"
+                "\(observationsPath) contains no runs, only data from `evenkeel watch`: specify a period, as in `evenkeel report --last 30d`"
             )
         }
         let journal = try SQLiteJournal.openForReading(path: file)

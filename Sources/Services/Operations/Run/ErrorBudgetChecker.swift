@@ -27,11 +27,11 @@ package struct ErrorBudgetChecker: BurnRateChecker {
         in cluster: Cluster?
     ) async throws -> String? {
         guard let settings = objectives.first(where: { $0.name == name }) else {
-            return "objective \(name) is no longer in the config"
+            return "it refers to SLO \(name), which is no longer in the config; restore that SLO"
         }
         let objective = WorkloadSLO(settings, labels: cluster?.labelsOfWorkloads ?? [:])
         guard let burn = try await loadHistory(over: length).recentBurnRate(of: objective, over: length) else {
-            return "no workload of objective \(name) was observed in the last \(DurationSyntax.format(length))"
+            return "no workload covered by SLO \(name) was observed in the last \(DurationSyntax.format(length))"
         }
         return burn.warningIfAtLeast(limit) ?? burn.lackOfData
     }

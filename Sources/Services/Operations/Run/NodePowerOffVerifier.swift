@@ -34,12 +34,12 @@ package struct NodePowerOffVerifier: Hashable, Sendable {
     /// - Throws: `UserError` if the evidence does not show that the machine is off.
     package func prove(_ node: Node, _ access: SSHAccessResolver) async throws -> String {
         if node.ready {
-            throw UserError("\(node.name): its kubelet reports Ready, so the machine is not powered off")
+            throw UserError("\(node.name) is not powered off: its kubelet reports Ready")
         }
         if let confirmedNode {
             guard confirmedNode == node.name else {
                 throw UserError(
-                    "--powered-off \(confirmedNode): does not match the node to drain, \(node.name)",
+                    "--powered-off \(confirmedNode) does not match the node being drained (\(node.name))",
                     isUsageError: true
                 )
             }
@@ -48,10 +48,12 @@ package struct NodePowerOffVerifier: Hashable, Sendable {
         let command = check ?? ""
         if let failure = try await ShellCommandRunner.failure(of: command, variables: ["NODE": node.name], mayAsk: true)
         {
-            throw UserError("\(node.name): `\(command)` did not confirm that the machine is powered off: \(failure)")
+            throw UserError(
+                "cannot confirm that \(node.name) is powered off, because the check `\(command)` failed: \(failure)"
+            )
         }
         try await requireNoSSHResponse(of: node, access)
-        return "confirmed by `\(command)`, and no response over SSH"
+        return "confirmed by `\(command)` and an unanswered SSH connection attempt"
     }
 
     /// Throws unless an SSH connection to the node gets no response at all.
@@ -67,7 +69,7 @@ package struct NodePowerOffVerifier: Hashable, Sendable {
         let answer: String?
         do {
             try await shell.checkConnection(target)
-            answer = "\(target.ssh.user) can log in"
+            answer = "logging in as \(target.ssh.user) succeeded"
         } catch SSHError.timedOut(let endpoint, .connect, _) where endpoint.host == target.ssh.host {
             answer = nil
         } catch SSHError.unreachable(let endpoint, _)
@@ -79,7 +81,12 @@ package struct NodePowerOffVerifier: Hashable, Sendable {
         }
         await shell.close()
         if let answer {
-            throw UserError("\(node.name): may still be running, as the SSH connection did not time out: \(answer)")
+            throw UserError(
+                """
+                \(node.name) may still be running. SSH to a powered-off machine should time out, but the result was: \
+                \(answer)
+                """
+            )
         }
     }
 

@@ -32,7 +32,7 @@ package struct PodAndEtcdMemberRemover: DeadNodeCleanupOperations {
     ) async throws {
         guard let control = backend.poweredOffNodes else {
             throw UserError(
-                "\(backend.orchestratorName) cannot drain a powered-off node: remove the node in the orchestrator itself"
+                "draining a powered-off node is not supported on \(backend.orchestratorName): remove the node with the orchestrator's own tools"
             )
         }
         self.control = control
@@ -40,8 +40,8 @@ package struct PodAndEtcdMemberRemover: DeadNodeCleanupOperations {
         if let problem = control.markingUnsupportedReason(in: cluster) {
             guard deletesNode else {
                 throw UserError(
-                    "\(node.name) is powered off (\(proof)), but \(problem): to remove its pods, use `drain` or `plan "
-                        + "replace` with --delete-node"
+                    "\(node.name) is powered off (\(proof)), but \(problem). To remove the node's pods, use `drain` "
+                        + "or `plan replace` with --delete-node"
                 )
             }
             uidToDelete = node.uid

@@ -28,8 +28,8 @@ package struct PoweredOffNode {
         guard case .replace(let name, _) = plan.request.purpose else {
             if !isRequested { return nil }
             throw CommandError(
-                "this plan returns nodes to service, which is impossible for a powered-off machine: skip the node, "
-                    + "and replace it with `evenkeel plan replace NODE`",
+                "this plan cannot return a powered-off machine to service. Plan again with `--skip NODE`, and replace "
+                    + "the node with `evenkeel plan replace NODE`",
                 code: .usage
             )
         }

@@ -24,7 +24,7 @@ extension PreparedRun {
         )
         let hasChecks = machines.jobs.jobsWithWork.contains { nodes.contains($0.target.node) && !$0.preflight.isEmpty }
         if hasChecks, !isQuiet {
-            context.note("checking \(nodes.count.counted("machine")) before cordoning any")
+            context.note("checking \(nodes.count.counted("machine")) before the first cordon")
         }
         let results = try await machines.preflightBeforeRun(
             of: nodes,
@@ -51,8 +51,8 @@ extension PreparedRun {
     private static func preflightFailure(_ obstacles: [String: [Finding]]) -> CommandError {
         let first = obstacles.min { $0.key < $1.key }.map { "\($0.key): \($0.value[0].message)" } ?? ""
         return CommandError(
-            "the run did not start, because \(obstacles.count.counted("machine")) failed preflight checks (\(first)). "
-                + "No node was cordoned; resolve the failures and retry",
+            "the run did not start, because \(obstacles.count.counted("machine")) failed preflight checks. The first "
+                + "failure was on \(first). No node was cordoned; resolve the failures and retry",
             code: .nothingPlanned
         )
     }

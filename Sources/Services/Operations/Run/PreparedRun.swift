@@ -48,7 +48,12 @@ package struct PreparedRun {
         )
         if choice.isNew { try plan.requireEtcdSnapshot(with: work, in: environment.cluster) }
         if choice.isNew, plan.hasEtcdSnapshot, !work.playbook.needsSSH {
-            request.context.note("the etcd snapshot needs SSH to a control-plane node; \(EtcdSnapshot.adviceToDecline)")
+            request.context.note(
+                """
+                this run takes an etcd snapshot, which requires SSH access to a control-plane node; \
+                \(EtcdSnapshot.adviceToDecline)
+                """
+            )
         }
         let events = try await environment.journal.events(of: choice.record.id)
         var rules = try await Self.executionSettings(of: request, for: choice, at: environment)
@@ -198,7 +203,12 @@ package struct PreparedRun {
         let failed = await machines.cleanUpAfterUpdates(on: nodes.subtracting(cordoned), through: shell)
         if failed.isEmpty { return }
         let names = failed.joined(separator: ", ")
-        context.note("old kernels and /var/lib/evenkeel/updates remain until the next patch on: \(names)")
+        context.note(
+            """
+            could not clean up old kernels and /var/lib/evenkeel/updates on \(names); these files will remain until \
+            the next patch run
+            """
+        )
     }
 
     /// Refuses a new run if SSH fails on a required host. A host is required if it runs a run-once step. A machine
@@ -208,7 +218,10 @@ package struct PreparedRun {
         let required = machines.jobs.once.map(\.target.node) + upgradedMachines
         guard choice.isNew, let failure = failures.filter({ required.contains($0.key) }).min(by: <) else { return }
         throw CommandError(
-            "the run did not start, because it requires SSH access to \(failure.key): \(failure.value)",
+            """
+            the run did not start, because \(failure.key) is required but cannot be accessed over SSH: \
+            \(failure.value)
+            """,
             code: .nothingPlanned
         )
     }

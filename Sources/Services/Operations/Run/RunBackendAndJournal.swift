@@ -76,14 +76,18 @@ package struct RunBackendAndJournal {
         guard run.isNew else { return }
         let nodes = Set(run.plan.waves.flatMap(\.nodes))
         let pods = cluster.pods.filter { $0.node.map(nodes.contains) == true }
-        let fix = "allow Evenkeel to patch and delete pods: apply docs/rbac-start-first.yaml"
+        let fix = "apply docs/rbac-start-first.yaml, which allows Evenkeel to patch and delete pods"
         for pod in pods where pod.isExemptFromBudgets {
             if await !moves.mayMovePods(in: pod.id.namespace) {
-                throw UserError("the replacement of \(pod.id) cannot start first; \(fix)")
+                throw UserError(
+                    "Evenkeel lacks permission to start a replacement for \(pod.id) before stopping that pod; \(fix)"
+                )
             }
         }
         if let pod = pods.first(where: { cluster.startFirstOption(of: $0) == .permission }) {
-            context.note("single-replica pods such as \(pod.id) are down while they move; to avoid that, \(fix)")
+            context.note(
+                "single-replica pods such as \(pod.id) will be down while they are rescheduled; to avoid that, \(fix)"
+            )
         }
     }
 
@@ -93,13 +97,13 @@ package struct RunBackendAndJournal {
         try await RunTakeover.releaseLeftoverLease(in: journal, of: backend, holder: holder)
         if let approval = action.approval {
             guard let store = backend.runStateStore else {
-                throw UserError("\(backend.orchestratorName) does not store runs for another machine to take over")
+                throw UserError("\(backend.orchestratorName) does not support taking over a run from another host")
             }
             try await RunTakeover.importRun(from: store, into: journal, note: note) { plan, state in
                 guard let playbook = plan.playbook else { return }
                 try LocallyExecutedPlaybookSteps(of: playbook)?.requirePermission(
                     allowsOperatorSteps,
-                    from: "the run in the cluster"
+                    from: "the stored run"
                 )
                 let used = LatestLocalRunRecord(record: state.run, events: state.replayEvents.map(\.event)).inputs
                 try approval.require(playbook, usedInputs: used, in: context)
@@ -134,7 +138,9 @@ package struct RunBackendAndJournal {
 
     /// Selects the last run, if it has halted and the steps of this node can be undone.
     private func selectRun(_ last: LatestLocalRunRecord?, toUndo node: String) async throws -> NewOrResumedRun {
-        if let last, last.isOver { throw UserError("\(last.record.id) has ended, but `undo` requires a halted run") }
+        if let last, last.isOver {
+            throw UserError("\(last.record.id) has already ended; `undo` works only on a halted run")
+        }
         let choice = try NewOrResumedRun(resuming: last) { _ in }
         // This process holds the lock, and must not count as one that executes the run.
         let history = try await RunHistory.read(choice.record, from: journal, isLast: false)
@@ -146,7 +152,7 @@ package struct RunBackendAndJournal {
             )
         }
         if let reason = try history.recordedRunWithUndoScripts().reasonNotToUndo(node) {
-            throw UserError("cannot undo \(node): \(reason)")
+            throw UserError("cannot undo the changes on \(node): \(reason)")
         }
         return choice
     }

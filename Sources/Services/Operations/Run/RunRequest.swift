@@ -65,10 +65,15 @@ package struct RunRequest: Sendable {
         guard let prompts = context.prompts, action.maintainsNodes, !action.takesOver else { return }
         let sinceResume = events.reversed().prefix { $0 != .resumed }
         guard sinceResume.contains(where: { if case .nodeFailed = $0 { true } else { false } }) else { return }
-        if prompts.confirm("A node failed with the OLD playbook stored in the plan. Continue with the OLD playbook?") {
+        if prompts.confirm(
+            """
+            A node failed and the playbook file has been edited, but this run still uses the copy stored in the plan. \
+            Continue with the OLD playbook?
+            """
+        ) {
             return
         }
-        throw CommandError("the run was not resumed and is unchanged", code: .halted)
+        throw CommandError("the run was not resumed; nothing was changed", code: .halted)
     }
 
     /// Tells the user which playbook steps run on this computer. If `evenkeel agent` started the run, throws unless the
@@ -78,7 +83,7 @@ package struct RunRequest: Sendable {
         if followsOrder { try steps.requirePermission(settings.allowOperatorSteps, from: "the run") }
         try checkFolderOfOperatorSteps(of: run)
         if isQuiet { return }
-        context.note("the playbook runs code on this host, with your keys: \(steps.text)")
+        context.note("the playbook runs code on this host, with access to your keys (steps: \(steps.text))")
     }
 
     /// In another folder, the relative paths of a step would lead to other files. A plan from another computer never
@@ -88,10 +93,10 @@ package struct RunRequest: Sendable {
         let problem = "the playbook directory \(path) does not exist"
         if wasHere, run.record.startedBy == CurrentUser.name, !followsOrder, !action.takesOver, !action.abortsRuns {
             throw UserError(
-                "\(problem), but local steps must run in it: restore the directory, or run this command from the playbook's new directory"
+                "\(problem), but the steps that run on this host need it: restore the directory, or run this command from the playbook's new directory"
             )
         }
-        context.note("\(problem), so local steps run in the working directory")
+        context.note("\(problem), so the steps that run on this host will use the current directory")
     }
 
     /// Only a user may end an earlier `evenkeel pause`. So a manual start clears the pause, and an unattended start

@@ -16,7 +16,7 @@ struct ScriptOverlapCheck {
         guard state.user != CurrentUser.name, try LocallyExecutedPlaybookSteps(of: plan.playbook) != nil,
             let step = try StepLeftOnPreviousWorkstation.last(in: state, of: plan, lock: try await backend.lock())
         else { return }
-        try Self.requireEnd(of: step, place: "at \(state.user)", otherwise: "nothing was taken over", in: context)
+        try Self.requireEnd(of: step, place: "at \(state.user)", otherwise: "the run was not taken over", in: context)
     }
 
     /// `RunTakeover.requireNoAbandonedRun` finds the steps of nodes by their cordons, and reports an unreadable copy.
@@ -26,7 +26,7 @@ struct ScriptOverlapCheck {
             let plan = tryOrLog({ try ParsedPlanWithRawJSON(of: state.run).plan }), !plan.tasks.isEmpty,
             let step = try StepLeftOnPreviousWorkstation.ofTask(in: state, of: plan, lock: try await backend.lock())
         else { return }
-        let place = "in the unfinished \(state.run.id) of \(state.user)"
+        let place = "in the unfinished run \(state.run.id) by \(state.user)"
         try requireEnd(of: step, place: place, otherwise: "no new run was started", in: context)
     }
 
@@ -42,12 +42,12 @@ struct ScriptOverlapCheck {
         let danger = "\(name) may still be running \(place)"
         guard let prompts = context.prompts else {
             throw UserError(
-                "\(danger), so \(outcome): retry after \(step.endsBy), or run this command in a terminal to confirm "
-                    + "that the step has finished"
+                "\(danger), so \(outcome). Retry after \(step.endsBy). If you know that the step has finished, rerun "
+                    + "this command in a terminal and confirm at the prompt"
             )
         }
         context.note("\(danger), until \(step.endsBy)")
-        if prompts.confirm("The step must not run twice at once. Has the earlier attempt finished?") { return }
+        if prompts.confirm("The step must not run twice at the same time. Has the earlier attempt finished?") { return }
         throw CommandError("\(outcome): retry after \(step.endsBy)", code: .interrupted)
     }
 }

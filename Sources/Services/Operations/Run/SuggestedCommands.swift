@@ -29,6 +29,7 @@ package struct SuggestedCommands: Hashable, Sendable {
     package var pause: String { atJournal(["pause"]) }
     /// Returns the command that makes the active run skip a node.
     package func skip(_ node: String) -> String { atJournal(["skip", node]) }
+    package var status: String { ShellCommandFormatter.command(["status"] + locationOptions) }
     package var report: String { ShellCommandFormatter.command(["report"] + locationOptions) }
     package var resume: String { launch("resume", (origin?.options ?? locationOptions) + (origin?.rules ?? [])) }
 

@@ -23,8 +23,8 @@ package struct UserApprovalOfStoredPlaybook: Sendable {
     func require(_ playbook: PlaybookStoredInPlan, usedInputs: [String: String], in context: OperationContext) throws {
         if let digest, digest.lowercased() != playbook.digest {
             throw UserError(
-                "the playbook in the cluster has digest \(playbook.digest), which does not match --playbook-digest: "
-                    + "nothing was taken over"
+                "the run was not taken over, because the digest of the playbook in the cluster (\(playbook.digest)) "
+                    + "does not match --playbook-digest"
             )
         }
         let content = try Playbook.load(file: playbook.file, text: playbook.text)
@@ -33,21 +33,30 @@ package struct UserApprovalOfStoredPlaybook: Sendable {
         }
         if digest != nil { return try requireGiven(unplanned) }
         let inputs = playbook.inputs.merging(unplanned) { $1 }.sorted { $0.key < $1.key }.map {
-            "  \($0.key)=\($0.value)" + (unplanned[$0.key] == nil ? "" : " (not from the plan, so not in the digest)")
+            "  \($0.key)=\($0.value)"
+                + (unplanned[$0.key] == nil
+                    ? "" : " (not set in the plan, so the digest below does not cover it; check this value yourself)")
         }
         let overview = PlaybookSummary(content, roles: content.roles).text(withScripts: false)
         context.notify(.text("\nThe run stored in the cluster has this playbook:\n\n\(overview)"))
-        if !inputs.isEmpty { context.notify(.text("\nwith the inputs\n\(inputs.joined(separator: "\n"))")) }
+        if !inputs.isEmpty { context.notify(.text("\nInputs:\n\(inputs.joined(separator: "\n"))")) }
         if let steps = try LocallyExecutedPlaybookSteps(of: playbook) { context.notify(.text("\n\(steps.warning)")) }
         context.notify(.text("\nDigest: \(playbook.digest)\n"))
         guard let prompts = context.prompts else {
             throw UserError(
-                "no terminal to confirm this playbook, so nothing was taken over: pass --playbook-digest with the "
-                    + "digest from `evenkeel plan show PLAN --scripts`"
+                "cannot confirm the playbook without a terminal, so the run was not taken over: pass "
+                    + "--playbook-digest with the digest from `evenkeel plan show PLAN --scripts`"
             )
         }
-        guard prompts.confirm("Anyone who can edit the cluster's copy controls what runs. Run this playbook?") else {
-            throw CommandError("nothing was taken over", code: .interrupted)
+        guard
+            prompts.confirm(
+                """
+                This playbook was read from the cluster. Anyone who can edit it there can change what runs on the \
+                nodes. Run it?
+                """
+            )
+        else {
+            throw CommandError("the run was not taken over", code: .interrupted)
         }
     }
 
@@ -60,8 +69,8 @@ package struct UserApprovalOfStoredPlaybook: Sendable {
         }
         if options.isEmpty { return }
         throw UserError(
-            "the run in the cluster has inputs not covered by its plan or the digest, so nothing was taken over: "
-                + "review them, and add \(options.joined(separator: " "))"
+            "the run was not taken over, because its saved inputs cannot be verified and could have been altered. If "
+                + "these values are correct, confirm them by passing \(options.joined(separator: " "))"
         )
     }
 }

@@ -56,7 +56,7 @@ package struct JournalLocation: Hashable, Sendable {
     func settingsFile() throws -> Settings {
         let path = settingsPath ?? PracticeEnvironment.defaultSettingsFile
         let data = try UserSpecifiedFileReader.contents(of: path)
-        if data == nil, settingsPath != nil { throw UserError("\(path): no such config file") }
+        if data == nil, settingsPath != nil { throw UserError("config file \(path) does not exist") }
         return try data.map { try Settings.load(file: path, text: try TextFileDecoder.decode($0, of: path)) }
             ?? .default
     }

@@ -11,11 +11,13 @@ package enum OwnerOnlyFileReader {
         // this user can access.
         var status = stat()
         guard stat(file, &status) == 0 else {
-            throw UserError("\(file): no such file: write the \(what) to it, and chmod 600 \(file)")
+            throw UserError("\(file) does not exist: write the \(what) to that file, then run `chmod 600 \(file)`")
         }
         if status.st_mode & 0o077 != 0 {
             let shown = String(status.st_mode & 0o777, radix: 8)
-            throw UserError("\(file): other users can read the \(what) (mode \(shown)): run chmod 600 \(file)")
+            throw UserError(
+                "\(file) contains the \(what), but other users can access it (mode \(shown)): run `chmod 600 \(file)`"
+            )
         }
         guard let data = try UserSpecifiedFileReader.contents(of: file) else {
             throw UserError("cannot read \(file): check that it is a file and that you own it")

@@ -19,7 +19,7 @@ package enum PracticeEnvironment {
     /// Nil unless this terminal is set up for a practice cluster.
     package static var settingsNote: String? {
         folder.map { _ in
-            "This practice terminal only reads the config in $\(variable)/evenkeel.yaml: edit that file."
+            "In this practice terminal, Evenkeel reads only $\(variable)/evenkeel.yaml: edit that file."
         }
     }
 
@@ -45,8 +45,8 @@ package enum PracticeEnvironment {
         let own = URL(fileURLWithPath: folder).standardized.path + "/"
         if !isSwarm, files.allSatisfy({ URL(fileURLWithPath: $0).standardized.path.hasPrefix(own) }) { return }
         throw CommandError(
-            "this terminal is set up for the practice cluster: remove --config, --kubeconfig and --swarm-via, "
-                + "and edit $\(variable)/evenkeel.yaml, or use a new terminal for a real cluster"
+            "this terminal is set up for the practice cluster, so --config, --kubeconfig and --swarm-via cannot point "
+                + "elsewhere: edit $\(variable)/evenkeel.yaml instead, or open a new terminal for a real cluster"
         )
     }
 
@@ -54,8 +54,8 @@ package enum PracticeEnvironment {
     static func refuseOperatorSteps(of playbook: PlaybookStoredInPlan?) throws {
         guard folder != nil, let steps = try LocallyExecutedPlaybookSteps(of: playbook) else { return }
         throw CommandError(
-            "the practice cluster rejects steps that would actually run on this host (\(steps.text)): use a playbook "
-                + "without `on: operator`"
+            "the practice cluster does not allow steps that run on this host (\(steps.text)): use a playbook without "
+                + "`on: operator`"
         )
     }
 }

@@ -31,11 +31,11 @@ struct RecordedClusterSelector {
         if matches.count == 1 { return matches[0] }
         let options = [path.map { "--config \($0)" }, context.map { "--context \($0)" }].compactMap(\.self)
         let names = journals.map { URL(filePath: StateFolder.folder(of: $0)).lastPathComponent }
-        let problem = matches.isEmpty ? "nothing is recorded for this cluster" : "several recorded clusters match"
+        let problem = matches.isEmpty ? "no history is recorded for this cluster" : "several recorded clusters match"
         let fix =
             names.isEmpty
-            ? "start a run first, or pass the --state-dir of an existing run"
-            : "choose one with --cluster-name (\(names.joined(separator: ", ")))"
+            ? "point --state-dir to existing history, or record some with `evenkeel run`"
+            : "use --cluster-name to select a recorded cluster (\(names.joined(separator: ", ")))"
         throw UserError("\(options.joined(separator: " ")): \(problem): \(fix)")
     }
 

@@ -88,7 +88,12 @@ package struct RunInCluster: Sendable {
                 }
             } catch ClusterAPIError.denied(let reason) where !hasReportedRefusal {
                 hasReportedRefusal = true
-                note("evenkeel: reports will not list runs from other hosts: apply docs/rbac.yaml (\(reason))")
+                note(
+                    """
+                    evenkeel: cannot read the run state in the cluster, so reports will not list runs from other \
+                    hosts. Apply docs/rbac.yaml to grant access. API error: \(reason)
+                    """
+                )
             } catch  where !Task.isCancelled {
                 DebugLog.dropped(error)
             }
@@ -113,7 +118,9 @@ package struct RunInCluster: Sendable {
         return try names.filter { $0.hasPrefix(filePrefix) && $0.hasSuffix(".json") }.sorted().compactMap { name in
             let file = URL(filePath: "\(folder)/\(name)")
             guard let saved = tryOrLog({ try JSONDecoder().decode(Saved.self, from: Data(contentsOf: file)) }) else {
-                throw UserError("\(file.path): corrupt file: restore it, or delete it to report without that run")
+                throw UserError(
+                    "\(file.path) is corrupt: restore the file, or delete it to leave that run out of reports"
+                )
             }
             let impact = VoluntaryDisruptions.impactInterval(of: TimeRange(from: saved.seenAt, to: saved.seenAt))
             if impact.end < start { return nil }

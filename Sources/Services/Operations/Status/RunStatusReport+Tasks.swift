@@ -60,7 +60,7 @@ extension RunStatusReport {
     ) -> LocalizableMessage {
         let summary = timeline.summary
         let progress = history.recorded.progress(of: timeline.task)
-        if let user = progress.skippedBy, !progress.hasEnded { return "\(user) asked to skip it" }
+        if let user = progress.skippedBy, !progress.hasEnded { return "skip requested by \(user)" }
         switch summary.state {
         case .failed, .skipped: return summary.reason ?? ""
         case .unfinished: return "started but not finished"
@@ -69,7 +69,7 @@ extension RunStatusReport {
         case .waiting:
             return switch summary.when {
             case .beforeFirstNode: "runs before the first node"
-            case .afterControlPlane: "runs after the control plane"
+            case .afterControlPlane: "runs after the control-plane nodes are done"
             case .afterLastNode: "runs after the last node"
             }
         }

@@ -53,7 +53,7 @@ package struct SuspectSteps: Sendable {
     /// Every form of a halt has these words.
     package var likelyCause: String {
         let steps = names.map { "\u{201C}\($0)\u{201D}" }.joined(separator: ", ")
-        let suspicion = names.count == 1 ? "step \(steps) is suspected" : "steps \(steps) are suspected"
+        let suspicion = "\(names.count == 1 ? "step" : "steps") \(steps)"
         var packages = updates.prefix(Self.maxUpdates).map { "\($0.name) \($0.from.map { "\($0) -> " } ?? "")\($0.to)" }
         if updates.count > Self.maxUpdates { packages.append("and \(updates.count - Self.maxUpdates) more") }
         return packages.isEmpty ? suspicion : "\(suspicion) (\(packages.joined(separator: ", ")))"

@@ -22,7 +22,7 @@ extension AvailabilityReport.SLOResult {
     var sourceText: ReportText? {
         if byProbes.isEmpty { return byPods.isEmpty ? nil : "by Ready pods" }
         return byPods.isEmpty
-            ? "by probes" : "by Ready pods, and probes of \(ReportText.names(byProbes, limit: 2))"
+            ? "by probes" : "by Ready pods, and by probes for \(ReportText.names(byProbes, limit: 2))"
     }
 
     /// How the objective counts its workloads. Nil if it has only one.
@@ -93,13 +93,13 @@ extension OutageReason.Code {
         case .crashLoop: "Repeated crashes"
         case .failedPull: "Image could not be pulled"
         case .outOfMemory: "Out of memory"
-        case .unschedulable: "No node had room"
+        case .unschedulable: "Insufficient capacity"
         case .cannotStart: "Container could not start"
         case .readinessFailed: "Health check failed"
         case .otherDrain: "Node drained by another tool"
         case .podDeleted: "Last pod was deleted"
-        case .firstStart: "First start"
-        case .unknown: "Cause not known"
+        case .firstStart: "Initial startup"
+        case .unknown: "Unknown cause"
         }
     }
 }

@@ -43,11 +43,21 @@ struct ReportAppendix {
         let columns = ReportColumns.workloads(of: report)
         var blocks = table("Downtime by workload", columns, affected) { $0.figures.secondsDown }
         if affected.isEmpty {
-            blocks.append(.note(isSeen ? "No workloads were down or below their PDB." : "No workload data."))
+            blocks.append(
+                .note(
+                    isSeen
+                        ? "No workload was seen to be down or to have fewer healthy pods than its PDB requires."
+                        : "No workload data."
+                )
+            )
         } else if !others.healthy.isEmpty {
             blocks.append(.note("All other workloads stayed healthy, according to health checks."))
         }
-        if isSeen, report.hasTimeWithoutData { blocks.append(.note("This applies only to periods with data.")) }
+        if isSeen, report.hasTimeWithoutData {
+            blocks.append(
+                .note("Data is missing for part of this period, so problems during those gaps would not appear here.")
+            )
+        }
         if unseen > 0, isSeen { blocks.append(.note("Workloads without data: \(unseen)")) }
         return blocks
     }
@@ -61,7 +71,12 @@ struct ReportAppendix {
             at: "overall.measured.availability"
         )
         return [
-            .note("Including workloads with no objective: \(down) of downtime, and \(share) without any outage.")
+            .note(
+                """
+                Across all workloads, including those without an SLO, total downtime was \(down) and availability was \
+                \(share).
+                """
+            )
         ]
     }
 
@@ -117,7 +132,7 @@ struct ReportAppendix {
             [.time(gap.from, hasSeconds: true), .time(gap.to, hasSeconds: true)]
         }
         let table = Table(caption: "Gaps in the data", headings: ["Began", "Ended"], textColumns: 2, rows: rows)
-        return table.titledBlocks + (gaps.count > rows.count ? [.note("The rest is in the JSON report.")] : [])
+        return table.titledBlocks + (gaps.count > rows.count ? [.note("See the JSON report for the full list.")] : [])
     }
 
     private var nodes: [Document.Block] {
@@ -147,7 +162,8 @@ struct ReportAppendix {
         let shown = isCut ? Array(rows.sorted { length($0.row) > length($1.row) }.prefix(Self.longestRows)) : rows
         var table = Table(caption, columns, shown)
         table.showsCaption = showsCaption
-        return table.blocks + (isCut ? [.note("These are the longest. The rest is in the JSON report.")] : [])
+        return table.blocks
+            + (isCut ? [.note("Only the longest are shown. See the JSON report for the full list.")] : [])
     }
 
     private static let definitions: [(term: ReportText, meaning: ReportText)] = [
@@ -155,11 +171,17 @@ struct ReportAppendix {
         ("Below PDB", "fewer pods are healthy than a PodDisruptionBudget requires"),
         ("Availability", "observed uptime divided by total observed time"),
         ("Observed", "the part of the period with health data; the rest counts as neither up nor down"),
-        ("Control plane", "the API server, which a run or a watch polls every second"),
+        ("Control plane", "the API server, polled every second during a run or watch"),
         ("Mean time to repair", "mean observed duration of resolved outages"),
         ("Error budget", "the downtime that the objective allows in the evaluated period"),
-        ("Out of service", "time when a node accepted no new pods because of Evenkeel or an operator"),
-        ("work", "time from the end of the drain until back in service; the table includes reboot and verify"),
-        ("reboot", "the reboot itself; its step takes slightly longer because it includes preparation"),
+        ("Out of service", "time during which a node was cordoned by Evenkeel or an operator"),
+        (
+            "work",
+            """
+            time from the end of the drain until the node is back in service; in the table, this includes reboot and \
+            verification
+            """
+        ),
+        ("reboot", "the reboot itself, excluding any preparation in the same step"),
     ]
 }

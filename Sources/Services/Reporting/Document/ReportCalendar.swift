@@ -38,19 +38,19 @@ extension AvailabilityReport.Day {
     }
 
     fileprivate func marks(at path: String) -> [ReportText] {
-        func mark(_ symbol: String, _ seconds: Double, _ key: String) -> ReportText {
-            .list([.verbatim(symbol), .duration(seconds, at: "\(path).\(key)")], separator: " ")
+        func mark(_ label: ReportText, _ seconds: Double, _ key: String) -> ReportText {
+            .list([label, .duration(seconds, at: "\(path).\(key)")], separator: " ")
         }
         var marks: [ReportText] = []
         if secondsDown > 0 {
-            marks.append(mark(style == .bad ? "✗" : "○", secondsDown, "secondsDown"))
+            marks.append(mark(.verbatim(style == .bad ? "✗" : "○"), secondsDown, "secondsDown"))
         } else if known {
             marks.append(.verbatim("✓"))
         }
         if secondsObserved == 0 {
             marks.append(.verbatim("?"))
         } else if !known || secondsUnobserved >= 60 {
-            marks.append(mark("?", secondsUnobserved, "secondsUnobserved"))
+            marks.append(mark("? no data", secondsUnobserved, "secondsUnobserved"))
         }
         if maintenances > 0 { marks.append(.verbatim("◆")) }
         return marks

@@ -46,7 +46,7 @@ struct ReportCustomerSections {
         let members = [pattern, objective.countingText].compactMap(\.self)
         var terms = (members.isEmpty ? [] : [ReportText.list(members)]) + [objective.sourceText].compactMap(\.self)
         terms.append(objective.plannedCounts ? "maintenance counted" : "maintenance not counted")
-        if objective.from != report.period.from { terms.append("judged since \(ReportText.time(objective.from))") }
+        if objective.from != report.period.from { terms.append("evaluated since \(ReportText.time(objective.from))") }
         return terms
     }
 
@@ -57,7 +57,7 @@ struct ReportCustomerSections {
         var details: [ReportText] = []
         if objective.afterExclusions != nil {
             let result = ReportText.words(ReportText.verdictWord(objective.measured.met))
-            details.append("before exclusions: \(share(objective.measured, "measured")), \(result)")
+            details.append("before exclusions: \(share(objective.measured, "measured")) (\(result))")
         }
         if objective.outcome.availability == nil || objective.outcome.met == nil {
             let coverage = ReportText.number(.coverage(objective.coverage), at: path + ".coverage")
@@ -79,7 +79,7 @@ struct ReportCustomerSections {
         )
         return spent.with(
             "allowed: \(allowed)",
-            isSum ? "sum of all workloads" : worst.map { .name($0.workload) },
+            isSum ? "summed over all workloads" : worst.map { .name($0.workload) },
             objective.secondsSpentBefore > 0 ? "before this period: \(earlier)" : nil
         )
     }
@@ -89,14 +89,14 @@ struct ReportCustomerSections {
     private var incidents: [Document.Block] {
         let all = report.incidents.withPaths(root + "incidents")
         if all.isEmpty {
-            return [.note(report.overall.measured.hasResult ? "No incidents occurred." : "There is too little data.")]
+            return [.note(report.overall.measured.hasResult ? "No incidents occurred." : "There is not enough data.")]
         }
         let longest = Set(all.sorted { $0.row.seconds > $1.row.seconds }.prefix(Self.maxIncidents).map(\.path))
         let shown = all.filter { longest.contains($0.path) || !$0.row.notes.isEmpty }
         let rows = shown.map { path, incident -> [ReportText] in
             let length = ReportText.duration(incident.seconds, at: path + ".seconds")
             return [
-                .time(incident.from), length.with(incident.over ? nil : "still down when last seen"),
+                .time(incident.from), length.with(incident.over ? nil : "still down at the last observation"),
                 affected(by: incident, at: path), cause(of: incident), kind(of: incident, at: path),
             ]
         }
@@ -115,7 +115,7 @@ struct ReportCustomerSections {
         return table.blocks + [
             .note("Shorter incidents not listed here: \(rest.count)."),
             .note(
-                "They lasted \(ReportText.sum(rest.map(\.seconds))) in total: \(ReportText.list(sums, separator: "; "))."
+                "They lasted \(ReportText.sum(rest.map(\.seconds))) in total. By workload: \(ReportText.list(sums, separator: "; "))."
             ),
         ]
     }
@@ -174,7 +174,7 @@ struct ReportCustomerSections {
             [
                 .time(outage.from),
                 ReportText.duration(outage.seconds, at: path + ".seconds").with(
-                    outage.over ? nil : "still down when last seen"
+                    outage.over ? nil : "still down at the last observation"
                 ),
                 report.cause(ofAPIOutage: outage),
                 outage.planned ? .result("planned", .plain) : .result("unplanned", .warning),
@@ -183,7 +183,8 @@ struct ReportCustomerSections {
         let headings = ["Began", "Lasted", "Cause", "Type"]
         return Document.Table(caption: "API server outages", headings: headings, textColumns: 4, rows: rows)
             .blocks
-            + (rows.count < all.count ? [.note("These are the longest. The rest is in the JSON report.")] : [])
+            + (rows.count < all.count
+                ? [.note("Only the longest are shown. See the JSON report for the full list.")] : [])
     }
 
     // MARK: Maintenance
@@ -228,7 +229,7 @@ struct ReportCustomerSections {
             (1...3).contains(work.nodesDone.count) ? ReportText.names(work.nodesDone) : nil,
             open.isEmpty ? nil : "not done: \(ReportText.names(open, limit: 3))",
             failed.isEmpty ? nil : "failed on \(ReportText.names(failed, limit: 3))",
-            undone.isEmpty ? nil : "changes undone on \(ReportText.names(undone, limit: 3))",
+            undone.isEmpty ? nil : "rolled back on \(ReportText.names(undone, limit: 3))",
             run?.state.isActive == true ? "still in progress" : nil
         )
     }
@@ -237,12 +238,18 @@ struct ReportCustomerSections {
 
     private var definitions: [(term: ReportText, meaning: ReportText)] {
         var all: [(term: ReportText, meaning: ReportText)] = [
-            ("Incident", "A workload had no healthy pod or failed its check. Overlapping outages are one incident."),
-            ("Downtime", "Time during which anything was down. An objective counts only its own workloads."),
-            ("Planned", "The outage was caused by maintenance that did not fail."),
+            (
+                "Incident",
+                "A workload had no healthy pod or failed its probe. Overlapping outages count as one incident."
+            ),
+            ("Downtime", "Time during which any workload was down. An SLO counts only its own workloads."),
+            ("Planned", "The outage was caused by maintenance that completed as planned."),
             (
                 "No data",
-                "This time counts as neither up nor down. A result requires data for \(name: "90 %") of the time."
+                """
+                This time counts as neither uptime nor downtime. An SLO is evaluated only if there is data for at \
+                least \(name: "90 %") of the period.
+                """
             ),
         ]
         if let contracted = report.contracted {
@@ -250,11 +257,14 @@ struct ReportCustomerSections {
             all.insert(
                 (
                     "Availability",
-                    "One minus downtime ÷ time with data (\(observed)). An average sums both across its workloads."
+                    """
+                    One minus (downtime ÷ observed time); the observed time was \(observed). For an SLO that averages \
+                    several workloads, both values are summed across those workloads.
+                    """
                 ),
                 at: 2
             )
-            let scope: ReportText = "This report covers only workloads that have an objective."
+            let scope: ReportText = "This report covers only workloads that have an SLO."
             let others: [ReportText] =
                 contracted.otherIncidents.isEmpty
                 ? []
@@ -264,7 +274,7 @@ struct ReportCustomerSections {
             all.insert(("Scope", .list([scope] + others, separator: " ")), at: 0)
         }
         if report.overall.afterExclusions != nil {
-            all.append(("Excluded", "A note marks the outage as excluded under the contract."))
+            all.append(("Excluded", "An outage that the operator has marked as not counting under the contract."))
         }
         return all
     }

@@ -40,7 +40,7 @@ struct ReportRunTables {
             }
             let list = ReportText.first(5, of: items)
             let when = inMaintenance ? "during" : "outside"
-            remarks.append(.words("NotReady \(when) their maintenance: …", [list]))
+            remarks.append(.words("nodes NotReady \(when) maintenance: …", [list]))
         }
         return remarks
     }

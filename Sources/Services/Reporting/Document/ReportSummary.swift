@@ -52,7 +52,7 @@ struct ReportSummary {
         }
         if let missing = report.missingRuns {
             let count = ReportText.count(missing, at: "missingRuns")
-            lines.append("Maintenance records that were removed and are missing from these figures: \(count).")
+            lines.append("Runs deleted from the history and missing from these figures: \(count).")
         }
         return lines
     }
@@ -68,15 +68,15 @@ struct ReportSummary {
                 switch met {
                 case false?: "The target was missed for \(list)."
                 case true? where objectives.allSatisfy { $0.measured.met == true }: "The target was met for \(list)."
-                case true?: "After exclusions, the target was met for \(list)."
+                case true?: "The target was met for \(list), not counting outages excluded under the contract."
                 case nil: "Not enough data to evaluate \(list)."
                 }
             return (met, sentence)
         }
     }
 
-    static let noObjective: ReportText = "No objective is set for these workloads."
-    static let noResult: ReportText = "There is not enough data to tell if anything was down."
+    static let noObjective: ReportText = "No SLO is set for these workloads."
+    static let noResult: ReportText = "There is not enough data to determine whether any workload was down."
 
     /// An objective can lack data although the period has enough, because its window is longer than the period.
     var windowsWithoutData: [ReportText] {
@@ -84,7 +84,11 @@ struct ReportSummary {
         let unjudged = report.objectives.filter { $0.outcome.met == nil && $0.from != report.period.from }
         return unjudged.map(\.from).withoutRepeats.map { start in
             let names = ReportText.names(unjudged.filter { $0.from == start }.map(\.title), limit: 8)
-            return "A result for \(names) requires data from \(ReportText.time(start)), before this period began."
+            return
+                """
+                The SLO window for \(names) starts on \(ReportText.time(start)), before this report's period, and \
+                there is not enough data to cover it.
+                """
         }
     }
 
@@ -96,9 +100,9 @@ struct ReportSummary {
                 return nil
             }
             if outcome.met == true {
-                return "\(name: objective.title) met the target on average, but not for \(list)."
+                return "\(name: objective.title) met the target on average, but \(list) did not."
             }
-            return "Below target in \(name: objective.title): \(list)."
+            return "Workloads that missed the target for \(name: objective.title): \(list)."
         }
     }
 
@@ -108,7 +112,10 @@ struct ReportSummary {
             guard objective.measured.belowTarget.count > objective.outcome.belowTarget.count,
                 let list = missed(in: objective.measured, objective.target, at: path + ".measured")
             else { return nil }
-            return "Below target before exclusions in \(name: objective.title): \(list)."
+            return """
+                Workloads that missed the target for \(name: objective.title) when excluded downtime is also counted: \
+                \(list).
+                """
         }
     }
 
@@ -133,7 +140,7 @@ struct ReportSummary {
         if totals.incidents == 0 {
             if totals.availability != nil {
                 return report.contracted?.otherIncidents.isEmpty == false
-                    ? "No workload with an objective was down." : "Nothing was down."
+                    ? "No workload with an SLO was down." : "No workload was down."
             }
             return Self.noResult
         }
@@ -143,7 +150,7 @@ struct ReportSummary {
         if totals.incidents == 1 { sentences = ["One incident caused \(length) of downtime."] }
         if overall.secondsExcluded > 0 {
             let excluded = ReportText.duration(overall.secondsExcluded, at: root + "overall.secondsExcluded")
-            sentences.append("The contract excludes \(excluded) of it.")
+            sentences.append("Of that, \(excluded) is excluded under the contract.")
         }
         return .list(sentences, separator: " ")
     }

@@ -42,14 +42,16 @@ extension Document {
         }
         var lines: [ReportText] = [
             evidence.isEmpty
-                ? "No maintenance is recorded in this period." : "Node maintenance: \(ReportText.list(counts))."
+                ? "No maintenance is recorded in this period." : "Node maintenance results: \(ReportText.list(counts))."
         ]
         let unapproved = evidence.count { $0.wasWorkedOn && $0.approvals.allSatisfy(\.approvers.isEmpty) }
-        if unapproved > 0 { lines.append("Without a recorded approver: \(unapproved).") }
+        if unapproved > 0 { lines.append("Node maintenance operations without a recorded approver: \(unapproved).") }
         let others = Set(report.nodes.map(\.node)).subtracting(evidence.map(\.node)).sorted()
-        if !others.isEmpty { lines.append("Nodes in no run in this period: \(ReportText.names(others, limit: 50)).") }
+        if !others.isEmpty {
+            lines.append("Nodes not included in any run in this period: \(ReportText.names(others, limit: 50)).")
+        }
         if let missing = report.missingRuns {
-            lines.append("Maintenance records that were removed and are missing from these figures: \(missing).")
+            lines.append("Runs deleted from the history and missing from these figures: \(missing).")
         }
         return lines
     }
@@ -78,7 +80,7 @@ extension Document {
     private static let limits: [(term: ReportText, meaning: ReportText)] = [
         (
             "Approval",
-            "If a run has an order, the agent verified its signatures. Other names and tickets are as entered by the operator."
+            "If a run was started by a signed order, the site's agent verified the approvers' signatures. All other approver names and tickets were entered by the operator and are unverified."
         ),
         ("Versions", "Each machine was checked before and after maintenance. Changes outside a run are not recorded."),
     ]

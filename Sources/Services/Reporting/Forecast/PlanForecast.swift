@@ -117,10 +117,10 @@ package struct ErrorBudgetForecast: Hashable, Sendable, Codable {
     package static func table(_ budgets: [ErrorBudgetForecast]) -> TextTable {
         // Show a column of workload names only if some SLO has several workloads. Otherwise the SLO's name already
         // shows the workload.
-        let names = budgets.contains { $0.workloads.count > 1 } ? [TextTable.Column.left("DOWN WHILE MOVED")] : []
+        let names = budgets.contains { $0.workloads.count > 1 } ? [TextTable.Column.left("WORKLOADS DOWN")] : []
         var table = TextTable(
             [
-                .left("OBJECTIVE"), .right("TARGET"), .right("EXPECTED DOWN"), .right("BELOW DESIRED"),
+                .left("OBJECTIVE"), .right("TARGET"), .right("EXPECTED DOWNTIME"), .right("UNDER-REPLICATED"),
                 .right("ERROR BUDGET"), .right("WOULD SPEND"),
             ] + names
         )

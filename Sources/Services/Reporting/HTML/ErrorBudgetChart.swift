@@ -27,7 +27,7 @@ struct ErrorBudgetChart {
         )
         let lowest = min(0, 1 - spent / allowed)
         let name = page.localize(
-            "Error budget of …: … spent, … left",
+            "Error budget for …: … spent, … left",
             "\(objective.title)",
             "\(ReportNumberFormatter.fraction(spent / allowed))",
             "\(page.duration(allowed - spent))"
@@ -73,7 +73,7 @@ struct ErrorBudgetChart {
     static func legend(_ page: HTMLPageFormatter) -> HTMLMarkup {
         page.legend([
             ("<path class=\"left\" d=\"M0 5H18\"/>", "Error budget left"),
-            ("<line class=\"ideal\" x1=\"0\" y1=\"5\" x2=\"18\" y2=\"5\"/>", "even burn"),
+            ("<line class=\"ideal\" x1=\"0\" y1=\"5\" x2=\"18\" y2=\"5\"/>", "Steady burn rate"),
         ])
     }
 }

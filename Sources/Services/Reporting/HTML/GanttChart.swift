@@ -54,7 +54,7 @@ package struct GanttChart {
         let axis = TimeAxis(interval: time, left: Self.label, right: Self.right, localTime: page.localTime)
         let rows = services.enumerated().map { row($1, y: Self.top + Double($0) * height, height, axis) }.joined
         let name = page.localize(
-            "… nodes out of service and back, from … to …",
+            "Maintenance timeline (nodes: …) from … to …",
             "\(services.count)",
             "\(page.timeText(time.start))",
             "\(page.timeText(time.end))"

@@ -45,9 +45,6 @@ package struct HTMLPageFormatter: Sendable {
     func timeText(_ instant: Instant) -> String { localTime.text(instant) }
     func timeText(_ text: String) -> String { Instant(text: text).map(timeText) ?? text }
 
-    /// Renders a timestamp from the report's JSON data as an HTML `<time>` element.
-    package func time(_ text: String) -> HTMLMarkup { "<time datetime=\"\(text)\">\(timeText(text))</time>" }
-
     /// Marks a name, such as a node name, so that browsers do not translate it.
     package func untranslated(_ text: String) -> HTMLMarkup { "<span translate=\"no\">\(text)</span>" }
 
@@ -138,13 +135,6 @@ package struct HTMLPageFormatter: Sendable {
             """
     }
 
-    /// Renders a short text as a colored badge.
-    ///
-    /// - Parameter style: the CSS class: `good`, `bad`, `warn` or `plain`.
-    package func badge(_ text: String, _ style: String) -> HTMLMarkup {
-        "<span class=\"badge \(style)\">\(localize(text))</span>"
-    }
-
     /// Renders an SVG drawing that is 1000 units wide. The drawing scrolls on narrow screens.
     package func drawing(_ name: HTMLMarkup, height: Double, _ shapes: HTMLMarkup) -> HTMLMarkup {
         """
@@ -157,7 +147,7 @@ package struct HTMLPageFormatter: Sendable {
 
     /// Renders a note that the chart is incomplete, if `isTruncated` is true.
     func truncatedChartNote(_ isTruncated: Bool) -> HTMLMarkup {
-        isTruncated ? note("The rest is in the JSON report.") : ""
+        isTruncated ? note("See the JSON report for the full list.") : ""
     }
 
     /// Renders the legend of a drawing: each shape with its meaning.

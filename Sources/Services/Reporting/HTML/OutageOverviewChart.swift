@@ -74,7 +74,12 @@ extension HTMLPageFormatter {
             $0.readinessSegments(until: window.end).contains { $0.isIntermittent && $0.isDegraded }
         }
         return isCoarse
-            ? note("Pale areas have too many changes to draw: workloads were intermittently down or below their PDB.")
+            ? note(
+                """
+                In shaded areas, the status changed too often to show in detail. Workloads were intermittently down \
+                or had fewer healthy pods than their PDB requires.
+                """
+            )
             : ""
     }
 }

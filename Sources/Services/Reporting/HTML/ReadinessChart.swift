@@ -73,9 +73,9 @@ struct ReadinessChart {
             piece.healthy == nil
             ? ("gap", "No data")
             : piece.isDown
-                ? ("down", piece.isIntermittent ? "At times down" : "Down")
+                ? ("down", piece.isIntermittent ? "Intermittently down" : "Down")
                 : piece.isBelowBudget
-                    ? ("below", piece.isIntermittent ? "At times below budget" : "Below PDB")
+                    ? ("below", piece.isIntermittent ? "Intermittently below budget" : "Below PDB")
                     : ("area", "Healthy pods")
         return """
             <rect class="\(style)" x="\(x)" y="\(top)" width="\(width)" height="\(Self.bottom - top)"\(piece.opacity)>\

@@ -40,7 +40,8 @@ package enum ReportLanguage: String, Hashable, Sendable, CaseIterable {
 
     /// Translates the name of a step of the built-in playbooks. Any other name stays as it is.
     package func stepName(_ name: String) -> String {
-        self == .en ? name : TranslationCatalog.korean[.step][name] ?? name
+        self == .en
+            ? name : TranslationCatalog.korean[.step][name] ?? TranslationCatalog.korean.byPreviousID[name] ?? name
     }
 
     /// Translates a formatted duration, such as `1 h 20 min` or `< 1 s`.

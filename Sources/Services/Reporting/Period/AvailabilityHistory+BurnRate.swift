@@ -23,8 +23,9 @@ package struct RecentBurnRate: Hashable, Sendable {
     /// Nil if enough of the interval was observed to trust a low rate.
     package var lackOfData: String? {
         if MinimumMonitoredTimeCheck.isEnough(coverage) { return nil }
-        return "objective \(name) has data for only \(Int(coverage * 100)) % of the last "
-            + "\(ReportNumberFormatter.duration(length.seconds)), but needs 90 %: run `evenkeel watch`, or shorten `over`"
+        return "SLO \(name) has data for only \(Int(coverage * 100)) % of the last "
+            + "\(ReportNumberFormatter.duration(length.seconds)) (90 % is required); run `evenkeel watch`, or "
+            + "shorten the gate's `over` period"
     }
 
     /// Returns a message that the error budget is being spent too fast. Nil if the burn rate is below `limit`.
@@ -32,11 +33,13 @@ package struct RecentBurnRate: Hashable, Sendable {
         if rate < limit { return nil }
         let down = workloads.prefix(3).map { "\($0.namespace)/\($0.name)" }.joined(separator: ", ")
         let times =
-            "\(ReportNumberFormatter.ratio(rate)) times the sustainable rate (must stay below \(ReportNumberFormatter.ratio(limit)))"
+            "\(ReportNumberFormatter.ratio(rate)) times the sustainable rate (the gate requires less than \(ReportNumberFormatter.ratio(limit)))"
         return
-            "the error budget of \(name) is burning at \(times): \(ReportNumberFormatter.duration(spent.seconds)) of "
-            + "downtime in the last \(ReportNumberFormatter.duration(length.seconds)), where "
-            + "\(ReportNumberFormatter.percent(availability)) allows \(ReportNumberFormatter.duration(allowed.seconds)) (\(down))"
+            "SLO \(name) is burning its error budget at \(times). Downtime was "
+            + "\(ReportNumberFormatter.duration(spent.seconds)) in the last "
+            + "\(ReportNumberFormatter.duration(length.seconds)); the "
+            + "\(ReportNumberFormatter.percent(availability)) target allows "
+            + "\(ReportNumberFormatter.duration(allowed.seconds)) in that time (affected: \(down))"
     }
 }
 

@@ -50,9 +50,9 @@ extension AvailabilityReport {
 extension AvailabilityReport.Outage {
     /// The cause in the combined CSV table. Empty if it is unknown.
     var causeText: String {
-        if let cause { return "a pod moved from \(cause.node), by \(cause.run)" }
-        if let duringTask { return "began during \(duringTask.task), by \(duringTask.run)" }
-        if let nodesNotReady { return "\(nodesNotReady.joined(separator: ", ")) was not Ready" }
+        if let cause { return "a pod was moved off \(cause.node) by \(cause.run)" }
+        if let duringTask { return "began during \(duringTask.task) in \(duringTask.run)" }
+        if let nodesNotReady { return "nodes not Ready: \(nodesNotReady.joined(separator: ", "))" }
         return (reasons ?? []).filter { $0.code != .unknown }.map { reason in
             reason.subject.map { "\(reason.code.label): \($0)" } ?? reason.code.label
         }.joined(separator: "; ")
@@ -111,11 +111,16 @@ extension AvailabilityReport.Run {
 
     var unstartedText: String? {
         let waiting = maintenances.count { $0.state == .pending }
-        return waiting > 0 ? "\(waiting.counted("node")) not begun" : nil
+        return waiting > 0 ? "\(waiting.counted("node")) not started" : nil
     }
 
     var unprovenText: ReportText? {
-        nodesUnproven.map { "nodes not verified, because no pod has started on them: \(ReportText.names($0))" }
+        nodesUnproven.map {
+            """
+            could not confirm that these nodes can run pods, because no pod has started on them since maintenance: \
+            \(ReportText.names($0))
+            """
+        }
     }
 
     /// Returns the label of a node's state. After the run has ended, a node that was in progress shows as "not done".

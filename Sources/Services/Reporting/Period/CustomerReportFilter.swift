@@ -6,7 +6,7 @@ package struct CustomerReportFilter {
     /// The customer's workloads, as `NAMESPACE/NAME`.
     let workloads: Set<String>
 
-    private static let withheld: LocalizableMessage = "not shown, because it names another workload"
+    private static let withheld: LocalizableMessage = "hidden because the text mentions a workload outside this report"
 
     /// Adds the parts of the whole cluster's report that a scope of workloads leaves out, and that name no other.
     package static func completing(_ own: AvailabilityReport, from whole: AvailabilityReport) -> AvailabilityReport {

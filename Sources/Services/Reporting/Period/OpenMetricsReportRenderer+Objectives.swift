@@ -9,22 +9,26 @@ extension OpenMetricsReportRenderer {
         let overall = report.overall
         if overall.secondsObserved <= 0, report.incidents.isEmpty { return }
         let totals = byExclusions([cluster], overall.measured, overall.afterExclusions)
-        text.gauge("evenkeel_incidents", unit: nil, "Incidents in the period. Overlapping outages count as one.") {
+        text.gauge(
+            "evenkeel_incidents",
+            unit: nil,
+            "Number of incidents in the period. Overlapping outages count as one incident."
+        ) {
             totals.flatMap { labels, total in
                 byPlanned(labels, Double(total.incidentsPlanned), Double(total.incidentsUnplanned))
             }
         }
-        text.gauge("evenkeel_incidents_down_seconds", unit: "seconds", "Time during which anything was down.") {
+        text.gauge("evenkeel_incidents_down_seconds", unit: "seconds", "Seconds during which any workload was down.") {
             totals.flatMap { labels, total in byPlanned(labels, total.secondsDownPlanned, total.secondsDownUnplanned) }
         }
         text.gauge(
             "evenkeel_incidents_availability_ratio",
             unit: "ratio",
-            "Fraction of observed time with nothing down."
+            "Fraction of observed time during which no workload was down."
         ) {
             totals.compactMap { labels, total in total.availability.map { (labels, $0) } }
         }
-        text.gauge("evenkeel_incidents_by_cause", unit: nil, "Incidents in the period, by their first cause.") {
+        text.gauge("evenkeel_incidents_by_cause", unit: nil, "Number of incidents in the period, by initial cause.") {
             OutageReason.Code.allCases.map { code in
                 let count = report.incidents.count { ($0.reasons.first?.code ?? .unknown) == code }
                 return ([cluster, ("cause", code.rawValue)], Double(count))
@@ -40,23 +44,30 @@ extension OpenMetricsReportRenderer {
         text.gauge(
             "evenkeel_objective_coverage_ratio",
             unit: "ratio",
-            "Fraction of the evaluated time that was observed."
+            "Fraction of the SLO window for which data was recorded."
         ) {
             objectives.map { ($0, $1.coverage ?? 0) }
         }
         // An objective that is already missed stays missed, whatever happened in the time without data.
         let decided = objectives.filter { $1.isMet == false || MinimumMonitoredTimeCheck.isEnough($1.coverage) }
-        text.gauge("evenkeel_objective_availability_ratio", unit: "ratio", "Availability as defined by the contract.") {
+        text.gauge(
+            "evenkeel_objective_availability_ratio",
+            unit: "ratio",
+            "Availability ratio for the SLO, after contractual exclusions."
+        ) {
             decided.compactMap { labels, objective in objective.availability.map { (labels, $0) } }
         }
-        text.gauge("evenkeel_error_budget_left_seconds", unit: "seconds", "Error budget left; negative when overspent.")
-        {
+        text.gauge(
+            "evenkeel_error_budget_left_seconds",
+            unit: "seconds",
+            "Remaining error budget; negative when overspent."
+        ) {
             decided.map { ($0, $1.counted.secondsLeft) }
         }
         text.gauge(
             "evenkeel_error_budget_burn_rate",
             unit: nil,
-            "Burn rate; 1 spends exactly the budget over the window."
+            "Error budget burn rate; at 1, the budget lasts exactly the SLO window."
         ) {
             objectives.flatMap { burnRates($1.burnRates, $0) }
         }
@@ -75,16 +86,20 @@ extension OpenMetricsReportRenderer {
         _ outcomes: [(Labels, AvailabilityReport.ObjectiveOutcome)],
         _ text: inout OpenMetricsWriter
     ) {
-        text.gauge("evenkeel_objective_met", unit: nil, "1 if met, 0 if missed; absent if there is not enough data.") {
+        text.gauge(
+            "evenkeel_objective_met",
+            unit: nil,
+            "1 if the SLO is met, 0 if missed; absent if there is not enough data."
+        ) {
             outcomes.compactMap { labels, outcome in outcome.met.map { (labels, $0 ? 1 : 0) } }
         }
-        text.gauge("evenkeel_objective_allowed_seconds", unit: "seconds", "Downtime that the objective allows.") {
+        text.gauge("evenkeel_objective_allowed_seconds", unit: "seconds", "Seconds of downtime that the SLO allows.") {
             outcomes.map { ($0, $1.secondsAllowed) }
         }
         text.gauge(
             "evenkeel_objective_spent_seconds",
             unit: "seconds",
-            "Observed downtime counted against the objective."
+            "Seconds of observed downtime counted against the SLO."
         ) {
             outcomes.map { ($0, $1.secondsSpent) }
         }
@@ -97,13 +112,17 @@ extension OpenMetricsReportRenderer {
                 }
             }
         }
-        text.gauge("evenkeel_objective_workload_met", unit: nil, "1 if this workload alone meets the target, else 0.") {
+        text.gauge(
+            "evenkeel_objective_workload_met",
+            unit: nil,
+            "1 if this workload individually meets the SLO target, otherwise 0."
+        ) {
             ofWorkloads { $0.met.map { $0 ? 1 : 0 } }
         }
         text.gauge(
             "evenkeel_objective_workload_availability_ratio",
             unit: "ratio",
-            "Availability of this workload as defined by the contract."
+            "Availability ratio of this workload, after contractual exclusions."
         ) {
             ofWorkloads { $0.availability }
         }

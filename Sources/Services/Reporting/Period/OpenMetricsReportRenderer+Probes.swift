@@ -1,16 +1,24 @@
 extension OpenMetricsReportRenderer {
     static func probes(_ report: AvailabilityReport, _ cluster: (String, String), _ text: inout OpenMetricsWriter) {
         let probes = report.probes.map { (Self.labels($0, cluster), $0) }
-        text.gauge("evenkeel_probe_availability_ratio", unit: "ratio", "Fraction of probed time that was up.") {
+        text.gauge(
+            "evenkeel_probe_availability_ratio",
+            unit: "ratio",
+            "Fraction of probed time during which the probe succeeded."
+        ) {
             probes.compactMap { labels, probe in probe.figures.availability.map { (labels, $0) } }
         }
-        text.gauge("evenkeel_probe_down_seconds", unit: "seconds", "Downtime measured by the probe.") {
+        text.gauge("evenkeel_probe_down_seconds", unit: "seconds", "Seconds of downtime measured by the probe.") {
             probes.map { ($0, $1.figures.secondsDown) }
         }
-        text.gauge("evenkeel_probe_unobserved_seconds", unit: "seconds", "Time not covered by the probe.") {
+        text.gauge(
+            "evenkeel_probe_unobserved_seconds",
+            unit: "seconds",
+            "Seconds in the period not covered by the probe."
+        ) {
             probes.map { ($0, $1.figures.secondsUnobserved) }
         }
-        text.gauge("evenkeel_probe_looks", unit: nil, "Probe attempts in the period.") {
+        text.gauge("evenkeel_probe_looks", unit: nil, "Number of probe attempts in the period.") {
             probes.flatMap { labels, probe in resultCounts(probe).map { (labels + [("found", $0)], $1) } }
         }
         text.gauge("evenkeel_probe_latency_seconds", unit: "seconds", "Probe latency at this quantile.") {

@@ -81,7 +81,7 @@ enum ReportColumns {
     static var probes: [ReportColumn<AvailabilityReport.ProbeStatistics>] {
         [
             .name("PROBED", "Workload") { $0.workload }, probe,
-            .figure("GOOD", "Good checks", at: "looks.good") {
+            .figure("GOOD", "Successful checks", at: "looks.good") {
                 $0.attempts.map { .count($0.succeeded) } ?? .duration(nil)
             },
             .figure("FAILED", "Failed checks", at: "looks.failed", alarm: .bad) {

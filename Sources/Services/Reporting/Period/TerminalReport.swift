@@ -44,7 +44,7 @@ private struct TerminalReport {
             return first + [tasks, incidents, probes]
         }
         (objectives.isEssential, incidents.isEssential) = (true, true)
-        let others = table("NO OBJECTIVE", of: report.contracted?.otherIncidents ?? [])
+        let others = table("INCIDENT (NO SLO)", of: report.contracted?.otherIncidents ?? [])
         return [objectives, incidents, others, workloads, runs, nodes, tasks, probes]
     }
 
@@ -105,7 +105,7 @@ private struct TerminalReport {
         let isDone: (AvailabilityReport.NodeMaintenance) -> Bool = { [.returned, .recovered].contains($0.state) }
         var table = Table(ReportColumns.maintenances(of: run), moved.filter { !isDone($0) } + moved.filter(isDone))
         if moved.contains(where: { $0.reboot > 0 || $0.verify > 0 }) {
-            table.remark = ("REBOOT", .text("WORK includes REBOOT and VERIFY."))
+            table.remark = ("REBOOT", .text("WORK includes the time spent in REBOOT and VERIFY."))
         }
         return table
     }
@@ -151,14 +151,14 @@ private struct TerminalReport {
         var parts: [String] = []
         let observed = report.observation.secondsObserved / max(report.period.seconds, 1)
         if healthy > 0, report.run == nil, !MinimumMonitoredTimeCheck.isEnough(observed) {
-            parts.append("too little data to judge \(healthy.counted(affected > 0 ? "other workload" : "workload"))")
+            parts.append("not enough data to evaluate \(healthy.counted(affected > 0 ? "other workload" : "workload"))")
         } else if healthy > 0 {
             let longest = (others.healthy + others.withoutData).map(\.figures.secondsUnobserved).max() ?? 0
             let isPartial = report.run != nil || report.hasTimeWithoutData
-            let proviso = isPartial && longest > 0 ? "; no data for up to \(length(longest))" : ""
+            let proviso = isPartial && longest > 0 ? "; data is missing for up to \(length(longest)) per workload" : ""
             parts.append("\(healthy.counted(affected > 0 ? "other workload" : "workload")) stayed healthy\(proviso)")
         }
-        if unseen > 0 { parts.append("no data on \(unseen.counted("workload"))") }
+        if unseen > 0 { parts.append("no data for \(unseen.counted("workload"))") }
         // If some work is unfinished, the summary has this count beside it.
         if let run = report.run, run.unfinishedText == nil, let text = run.unstartedText { parts.append(text) }
         return writer.wording.inOwnWords(parts.joined(separator: "; "))

@@ -31,16 +31,18 @@ struct TextReportSummary {
             lines.append(("prior period: " + figures(before.overall.measured), .plain))
         }
         if report.contracted?.otherIncidents.isEmpty == false {
-            lines.append((writer.wording.inOwnWords("with all workloads: ") + figures(allWorkloads), .plain))
+            lines.append(
+                (writer.wording.inOwnWords("including workloads without an SLO: ") + figures(allWorkloads), .plain)
+            )
         }
         let down = report.workloads.filter { $0.outages.last?.over == false }.map(\.workload).withoutRepeats
-        if !down.isEmpty { lines.append(line("still down when last seen: \(ReportText.names(down))", .bad)) }
+        if !down.isEmpty { lines.append(line("still down at the last observation: \(ReportText.names(down))", .bad)) }
         if let api = report.controlPlane?.figures, api.secondsObserved > 0 { lines.append(controlPlane(api)) }
         if let missing = report.missingRuns {
-            lines.append(("\(missing.counted("run")) removed from the history: these figures are incomplete", .bad))
+            lines.append(("\(missing.counted("run")) deleted from the history, so these figures are incomplete", .bad))
         }
         if report.run == nil, report.overall.measured.availability == nil {
-            lines.append(("between runs, only a running `evenkeel watch` records data", .warning))
+            lines.append(("between runs, data is recorded only while `evenkeel watch` is running", .warning))
         }
         return lines + changes + notices
     }
@@ -63,14 +65,14 @@ struct TextReportSummary {
 
     private func figures(_ totals: AvailabilityReport.IncidentTotals, countsPlanned: Bool = false) -> String {
         guard totals.hasResult else { return writer.write(ReportSummary.noResult) }
-        var parts = [totals.incidents == 0 ? "no incident" : totals.incidents.counted("incident")]
+        var parts = [totals.incidents == 0 ? "no incidents" : totals.incidents.counted("incident")]
         if countsPlanned, totals.incidentsPlanned > 0 { parts[0] += " (\(totals.incidentsPlanned) planned)" }
         if totals.incidents > 0 { parts.append("\(length(totals.secondsDown)) down") }
         if let share = totals.availability {
             // A run is so short that a few seconds of downtime give a misleading percentage.
             if report.run == nil { parts.append("\(ReportNumberFormatter.availability(share)) up") }
         } else {
-            parts.append("too little data")
+            parts.append("not enough data")
         }
         if let mean = totals.mttr { parts.append("MTTR \(length(mean))") }
         return parts.joined(separator: ", ")
@@ -82,7 +84,7 @@ struct TextReportSummary {
         let isMostlySeenUp = api.secondsDown == 0 && api.secondsObserved >= api.secondsUnobserved
         let partialResult =
             isMostlySeenUp
-            ? "no outage seen, with data for \(coverage) of the time" : "data for only \(coverage) of the time"
+            ? "no outage observed, with data for \(coverage) of the time" : "data for only \(coverage) of the time"
         let availability = api.knownAvailability.map { "\(ReportNumberFormatter.availability($0)) up" } ?? partialResult
         guard api.secondsDown > 0 else { return ("control plane: \(availability)", .plain) }
         let down = "\(length(api.secondsDown)) down (\(length(api.secondsDownUnplanned)) unplanned)"
@@ -109,7 +111,7 @@ struct TextReportSummary {
     private func runLines(_ run: AvailabilityReport.Run) -> [Line] {
         let impact =
             report.overall.secondsObserved > 0
-            ? writer.wording.inOwnWords(", and workloads were down for \(length(report.secondsDownDuringRun))") : ""
+            ? writer.wording.inOwnWords("; workload downtime was \(length(report.secondsDownDuringRun))") : ""
         var lines: [Line] = [
             ("\(writer.write(run.headline)) in \(length(run.seconds))\(impact)\(timeWithoutData)", .bold)
         ]
@@ -130,7 +132,7 @@ struct TextReportSummary {
         for text in run.evidence?.texts(hasProbes: !report.probes.isEmpty) ?? [] {
             lines.append((writer.write(text), .plain))
         }
-        lines.append(("\(run.id) on \(report.cluster) by \(run.startedBy), \(times)", .dim))
+        lines.append(("\(run.id) on \(report.cluster), started by \(run.startedBy), \(times)", .dim))
         lines += (run.approvals ?? []).map { ("\($0.text)", .plain) }
         let playbook: String? = report.maintained.first { $0.run == run.id }?.playbook
         let prefix = playbook.map { "playbook \(writer.write(.name($0))): " } ?? ""
@@ -152,9 +154,9 @@ struct TextReportSummary {
         if run.retries > 0 { parts.append("\(run.retries) retries") }
         let timesOut = run.maintenances.map(\.outOfService).filter { $0 > 0 }
         if timesOut.count == 1 {
-            parts.append("1 node was out for \(length(timesOut[0]))")
+            parts.append("1 node was out of service for \(length(timesOut[0]))")
         } else if let mean = run.nodeMeanTimeOut {
-            parts.append("a node was out for \(length(mean)) on average")
+            parts.append("each node was out of service for \(length(mean)) on average")
         }
         return parts.joined(separator: ", ")
     }
@@ -177,7 +179,7 @@ struct TextReportSummary {
     private var notices: [Line] {
         let all = report.run?.notices ?? []
         var texts = all.prefix(Self.maxNotices).map {
-            "notice from \(writer.write(.names($0.nodes))): \($0.step): \($0.text)"
+            "notice from \(writer.write(.names($0.nodes))) (step \u{201C}\($0.step)\u{201D}): \($0.text)"
         }
         if all.count > texts.count {
             texts.append("and \((all.count - texts.count).counted("more notice")): see --output html or --output json")

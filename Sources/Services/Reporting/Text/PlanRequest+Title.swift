@@ -22,7 +22,7 @@ extension PlanRequest {
         return switch purpose {
         case .upgrade(let version): "Upgrade to \(version)"
         case .maintenance: "Maintenance"
-        case .replace(let node, let replacementNode?): "Replacement of \(node) by \(replacementNode)"
+        case .replace(let node, let replacementNode?): "Replacement of \(node) with \(replacementNode)"
         case .replace(let node, nil): awaitsUncordon ? "Drain of \(node)" : "Removal of \(node)"
         }
     }

@@ -54,13 +54,6 @@ package struct TextTable: Hashable, Sendable {
         rows.append(cells.prefix(columns.count) + Array(repeating: Cell(""), count: missing))
     }
 
-    /// Returns a copy with only the first `count` rows.
-    package func prefix(_ count: Int) -> TextTable {
-        var table = self
-        table.rows = Array(rows.prefix(count))
-        return table
-    }
-
     /// Renders the titles and the rows, each ending with a newline. Empty if there are no rows.
     ///
     /// - Parameter width: the terminal's width in columns. With nil, nothing is truncated.

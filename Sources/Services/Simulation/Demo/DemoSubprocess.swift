@@ -19,7 +19,9 @@ package enum DemoSubprocess {
             error: .discarded
         )
         guard result.terminationStatus.isSuccess else {
-            throw DemoError("\(name) terminated with \(result.terminationStatus): check that its package is installed")
+            throw DemoError(
+                "\(name) failed with status \(result.terminationStatus): check that the program is installed correctly"
+            )
         }
     }
 

@@ -76,7 +76,9 @@ extension DemoTemporaryDirectory {
     private func onlyPatchedNode() throws -> String {
         let patched = patchedNodes
         guard patched.count == 1 else {
-            throw DemoError("the demo did not go as expected: the bad patch reached \(patched.count) nodes")
+            throw DemoError(
+                "the demo did not go as expected: the bad patch reached \(patched.count) nodes instead of one"
+            )
         }
         return patched[0]
     }
@@ -84,12 +86,16 @@ extension DemoTemporaryDirectory {
     /// Says what the machines have seen in both runs.
     package func summary() throws -> String {
         let slow = lines(of: "slow")
-        guard let slowNode = slow.first else { throw DemoError("the demo did not go as expected: no node was slow") }
+        guard let slowNode = slow.first else {
+            throw DemoError("the demo did not go as expected: the simulated slowdown did not occur on any node")
+        }
         return """
-            What you have seen:
-              The upgrade: \(slowNode) was slow. Nodes that were upgraded meanwhile: \(slow.count - 1).
-              The bad patch: it stopped at \(try onlyPatchedNode()), which got no pods until the patch was undone.
-              In both runs, no workload fell below its PodDisruptionBudget.
+            Demo summary:
+              Upgrade: \(slowNode) was slow, but the run kept going and upgraded \(slow.count - 1) of the other nodes \
+            in the meantime.
+              Bad patch: the run halted at \(try onlyPatchedNode()) and kept pods off that node until the patch was \
+            undone.
+              No PodDisruptionBudget was violated in either run.
             To try it yourself:  evenkeel demo --stay
             """
     }
@@ -110,8 +116,8 @@ extension DemoTemporaryDirectory {
         let totals = try JSONDecoder().decode(ReportExcerpt.self, from: data).totals
         guard returned == nil || totals.returned == returned, totals.secondsBelowBudget == 0 else {
             throw DemoError(
-                "the demo did not go as expected: \(totals.returned) of \(totals.nodes) nodes back in service, "
-                    + "workloads below their PDB for \(totals.secondsBelowBudget) s"
+                "the demo did not go as expected: \(totals.returned) of \(totals.nodes) nodes returned to service, "
+                    + "and workloads were below their PDB for \(totals.secondsBelowBudget) s"
             )
         }
     }

@@ -20,7 +20,7 @@ package struct LocalSwarmCluster: Sendable {
 
     /// Returns the reason why the local computer cannot run the swarm, in one line. Nil if it can.
     package static func reasonCannotRun(user: UInt32, path: [String]) -> String? {
-        if user != 0 { return "Docker engines require root: rerun the command with sudo" }
+        if user != 0 { return "starting the demo's Docker engines requires root: rerun the command with sudo" }
         let missing = requiredPrograms.filter { program in
             !path.contains { FileManager.default.isExecutableFile(atPath: "\($0)/\(program.0)") }
         }

@@ -21,7 +21,7 @@ package enum PracticeFault: String, CaseIterable, Sendable {
         case .pdb: "a PDB blocks eviction of payments/ledger"
         case .hang: "every step hangs on \(node)"
         case .fail: "every step fails on \(node)"
-        case .down: "\(node) does not come back after a step or a reboot"
+        case .down: "\(node) stays unreachable after it runs a playbook step or reboots"
         }
     }
 }

@@ -10,7 +10,7 @@ extension PlanSimulator {
         guard let first = missing.first else { return try plan.requireSameCluster(as: cluster) }
         let more = missing.count == 1 ? "" : " and \(missing.count - 1) more"
         throw UserError(
-            "\(first)\(more): in the plan, but not in this cluster; rehearse on the cluster that the plan was created for"
+            "the plan includes nodes that are not in this cluster (\(first)\(more)); rehearse against the cluster that the plan was created for"
         )
     }
 

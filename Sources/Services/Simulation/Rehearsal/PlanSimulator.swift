@@ -129,7 +129,7 @@ extension PlanSimulator {
         let all = stages.flatMap { stage in nodes.map { (stage: stage, node: $0) } }
         let step = max(1, (all.count + maxCases - 1) / max(maxCases, 1))
         let chosen = stride(from: 0, to: all.count, by: step).map { all[$0] }
-        progress.begin("failing nodes one at a time", of: chosen.count)
+        progress.begin("simulating single-node failures", of: chosen.count)
         let usuallyDown = Set(usual.outages.map(\.workload))
         let simulatedRuns = await withTaskGroup(of: (Int, SimulatedRun).self) { group in
             for (index, entry) in chosen.enumerated() {

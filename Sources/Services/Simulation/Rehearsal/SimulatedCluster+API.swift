@@ -25,7 +25,7 @@ extension SimulatedCluster {
 
     package mutating func evict(uid: String) -> EvictionOutcome {
         guard let number = pod(uid) else { return .gone }
-        return evict(number) ? .admitted : .blockedByBudget(message: "its budget is spent")
+        return evict(number) ? .admitted : .blockedByBudget(message: "the disruption budget is exhausted")
     }
 
     /// Deletes a pod regardless of its PDB. A run does this only with the user's explicit permission.

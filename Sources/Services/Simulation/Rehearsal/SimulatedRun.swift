@@ -16,8 +16,6 @@ package struct SimulatedRun: Sendable {
     package struct WorkloadDowntime: Hashable, Sendable {
         /// The workload as `NAMESPACE/NAME`.
         package var workload: String
-        /// The longest single outage, in seconds.
-        package var longest: Double
         /// The sum of all outages, in seconds.
         package var seconds: Double
     }
@@ -48,7 +46,6 @@ package struct SimulatedRun: Sendable {
             let lengths = times.map { $0.upperBound.since($0.lowerBound) / .seconds(1) }
             return WorkloadDowntime(
                 workload: simulatedCluster.input.workloadNames[workload],
-                longest: lengths.max() ?? 0,
                 seconds: lengths.reduce(0, +)
             )
         }.sorted { ($0.seconds, $1.workload) > ($1.seconds, $0.workload) }

@@ -306,7 +306,6 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     package func recordSamples(_ samples: [RunHealthSample], run: String) async throws {
         record.withLock { $0.samples += samples }
     }
-    package func runs() async throws -> [RunMetadata] { [] }
     package func events(of run: String) async throws -> [TimestampedRunEvent] { record.withLock(\.events) }
     package func samples(of run: String) async throws -> [RunHealthSample] { record.withLock(\.samples) }
 }

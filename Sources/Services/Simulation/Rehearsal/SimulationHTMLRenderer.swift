@@ -51,7 +51,7 @@ package struct SimulationHTMLRenderer {
                 \(page.section("Worst run", worstRun))\(page.section("Affected workloads", affectedWorkloads))\
                 \(page.section("If another node fails", paragraphs(textReport.nodeFailureResults + textReport.outagesByNodeFailures)))\
                 \(page.section("If the update breaks every node", paragraphs([textReport.badUpdateResult])))\
-                \(page.section("What would help", changes))
+                \(page.section("Suggested improvements", changes))
                 """,
             footer:
                 "\(page.localize("This is a simulation.")) \(page.untranslated(page.translate(textReport.assumptions)))"
@@ -122,7 +122,7 @@ package struct SimulationHTMLRenderer {
             <td>\(length(change.p90))</td>
             """
         }
-        return page.table("What would help", ["With", "Runs that finish", "90th percentile"], rows)
+        return page.table("Suggested improvements", ["With", "Runs that finish", "90th percentile"], rows)
     }
 }
 

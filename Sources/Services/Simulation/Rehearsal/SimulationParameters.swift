@@ -80,7 +80,7 @@ extension FaultProbabilities {
             let parts = text.split(separator: "=", maxSplits: 1)
             guard let fault = parts.first.flatMap({ SimulatedFault(rawValue: String($0)) }) else {
                 let names = SimulatedFault.allCases.map(\.rawValue).joined(separator: ", ")
-                throw UserError("--fault \(text): unknown fault: use one of \(names)", isUsageError: true)
+                throw UserError("--fault \(text): unknown fault; use one of \(names)", isUsageError: true)
             }
             guard parts.count == 2, let percent: Double = Percentage.parse(parts[1]),
                 (0...100).contains(percent)

@@ -48,7 +48,9 @@ package struct SimulationTextRenderer {
     private var summary: [String] {
         let count = report.nodes == 1 ? "1 node" : "\(report.nodes) nodes"
         let goal = report.window.map { "within \(Self.duration($0))" } ?? "unattended"
-        var lines = ["\(Self.percent(report.fits)) of \(report.runs) simulated runs finish \(count) \(goal)."]
+        var lines = [
+            "\(Self.percent(report.fits)) of \(report.runs) simulated runs complete maintenance on \(count) \(goal)."
+        ]
         if let median = report.median, let ninetieth = report.p90 {
             lines.append(
                 "Duration of finished runs: median \(Self.duration(median)), 90th percentile \(Self.duration(ninetieth))."
@@ -56,12 +58,17 @@ package struct SimulationTextRenderer {
         }
         if report.halted > 0 {
             lines += wrap(
-                "\(Self.percent(report.halted)) of runs halt and need attention. Most common reason: \(report.reason ?? "it waits indefinitely")"
+                "\(Self.percent(report.halted)) of runs halt and need attention. Most common reason: \(report.reason ?? "the run waits indefinitely")"
             )
         }
         if report.nodesReliablyDone < report.nodes {
-            let when = report.window == nil ? "by the end" : "when the window closes"
-            lines.append("At least \(report.nodesReliablyDone) of \(count) are done \(when) in 95 % of runs.")
+            let when = report.window == nil ? "before the run stops" : "before the window closes"
+            lines.append(
+                """
+                In 95 % of simulated runs, maintenance finishes on at least \(report.nodesReliablyDone) of \(count) \
+                \(when).
+                """
+            )
         }
         return lines
     }
@@ -70,7 +77,7 @@ package struct SimulationTextRenderer {
         guard let part = report.fittingPrefix else { return [] }
         return [
             "To finish in time, stop after wave \(part.wave):  evenkeel run \(planPath) --until-wave \(part.wave)",
-            "That finishes \(part.nodes.counted("node")) in time in \(Self.percent(part.finishRate)) of runs. Continue later with `evenkeel resume`.",
+            "This completes \(part.nodes.counted("node")) within the window in \(Self.percent(part.finishRate)) of runs. Continue later with `evenkeel resume`.",
         ]
     }
 
@@ -83,8 +90,11 @@ package struct SimulationTextRenderer {
         if bad.unnoticed > 0 { return "The bad update goes undetected in \(bad.unnoticed) of \(bad.runs) runs." }
         let nodes: LocalizableMessage = bad.median == 1 ? "1 node is" : "\(bad.median) nodes are"
         return bad.worst > bad.median
-            ? "The run halts on its own. By then \(nodes) out of service (\(bad.worst) at worst)."
-            : "The run halts on its own. By then \(nodes) out of service."
+            ? """
+            The run halts automatically. Typically, \(nodes) out of service by then (\(bad.worst) in the worst \
+            case).
+            """
+            : "The run halts automatically. By then \(nodes) out of service."
     }
 
     var affectedWorkloads: [String] {
@@ -107,7 +117,8 @@ package struct SimulationTextRenderer {
         guard let deaths = report.nodeFailures, deaths.cases > 0 else { return [] }
         let scope =
             deaths.cases == deaths.possible
-            ? "every node at every stage, \(deaths.cases) cases" : "\(deaths.cases) of \(deaths.possible) cases"
+            ? "all \(deaths.cases) possible cases simulated"
+            : "\(deaths.cases) of \(deaths.possible) possible cases simulated"
         return ["If another node fails during the run (\(scope)):"] + nodeFailureResults.map { "  \($0)" }
             + outagesByNodeFailures.flatMap { wrap("\($0)", indent: "    ") }
     }
@@ -115,29 +126,35 @@ package struct SimulationTextRenderer {
     var nodeFailureResults: [LocalizableMessage] {
         guard let deaths = report.nodeFailures, deaths.cases > 0 else { return [] }
         return [
-            "The run finishes in \(deaths.cases - deaths.halted) cases and halts safely in \(deaths.halted).",
+            """
+            The run finishes in \(deaths.cases - deaths.halted) of the simulated cases and halts safely in \
+            \(deaths.halted).
+            """,
             deaths.causedOutages.isEmpty
-                ? "No multi-pod workload goes down."
-                : "Multi-pod workloads go down in \(deaths.casesWithOutage) cases:",
+                ? "No replicated workload goes down."
+                : """
+                Whether the run finishes or halts, a replicated workload goes down in \(deaths.casesWithOutage) \
+                of the cases:
+                """,
         ]
     }
 
     var outagesByNodeFailures: [LocalizableMessage] {
         (report.nodeFailures?.causedOutages ?? []).prefix(5).map { harm in
-            "\(harm.workload) for \(Self.duration(harm.seconds)), if \(harm.node) fails just after \(harm.after) goes out of service"
+            "\(harm.workload) is down for \(Self.duration(harm.seconds)) if \(harm.node) fails just after \(harm.after) is cordoned"
         }
     }
 
     var changes: [String] {
         guard !report.changes.isEmpty else { return [] }
-        var table = TextTable([.left("WITH", mayShrink: true), .right("FINISHED"), .right("NINE IN TEN")])
+        var table = TextTable([.left("WITH", mayShrink: true), .right("FINISHED"), .right("90TH PERCENTILE")])
         for change in changesWithBaseline {
             table.add([
                 .init(change.change.description), .init("\(Self.percent(change.finishRate)) of runs"),
                 .init(change.p90.map { "up to \(Self.duration($0))" } ?? "-"),
             ])
         }
-        return ["What would help:"] + lines(table)
+        return ["Suggested improvements:"] + lines(table)
     }
 
     /// The current plan, followed by the suggested changes.

@@ -115,7 +115,7 @@ struct DeadMachineControllerTests {
         let (site, homes) = try Self.siteWithKafka()
         try await site.simulate(perDay: 5, dead: Array(homes.prefix(2)), for: .seconds(90_000))
         #expect(site.freed.count == 1)
-        #expect(site.notifications.contains { $0.contains("2 of 3 pods of StatefulSet data/kafka") })
+        #expect(site.notifications.contains { $0.contains("2 of the 3 in StatefulSet data/kafka") })
         site.state.withLock { $0.cluster.setReachable(node: $0.freed[0], true) }
         try await site.simulate(perDay: 5, for: .seconds(600))
         #expect(site.freed.sorted() == homes.prefix(2).sorted())
@@ -139,7 +139,9 @@ struct DeadMachineControllerTests {
         try await site.simulate(dead: ["n4"], for: .seconds(3500))
         #expect(site.freed.isEmpty && site.notifications.count == 1)
         #expect(
-            site.notifications.first?.contains("not being released because it has the annotation evenkeel.io/hold")
+            site.notifications.first?.contains(
+                "not being force-deleted, because the node has the annotation evenkeel.io/hold"
+            )
                 == true
         )
         try await site.simulate(for: .seconds(200))
@@ -153,7 +155,9 @@ struct DeadMachineControllerTests {
         site.state.withLock { $0.isHookDown = false }
         try await site.simulate(lock: "run-1", for: .seconds(120))
         #expect(site.freed.isEmpty && site.notifications.count == 1)
-        #expect(site.notifications.first?.contains("not being released because run-1 holds the cluster lock") == true)
+        #expect(
+            site.notifications.first?.contains("not being force-deleted, because run-1 holds the cluster lock") == true
+        )
         try await site.simulate(for: .seconds(30))
         #expect(site.freed == ["n4"])
     }
@@ -173,7 +177,10 @@ struct DeadMachineControllerTests {
         let site = FakeDeadMachineEnvironment(Self.cluster())
         site.save(record: #"{"told":{},"freed":[{"node":"n1","members":{},"at":\#(site.now.milliseconds)}]}"#)
         try await site.simulate(dead: ["n4"], for: .seconds(900))
-        #expect(site.freed.isEmpty && site.notifications.first?.contains("allows 1 node in 24 hours") == true)
+        #expect(
+            site.freed.isEmpty
+                && site.notifications.first?.contains("limit of 1 node in 24 hours has been reached") == true
+        )
     }
 
     @Test func `a running machine keeps its pods, and the user is notified once`() async throws {

@@ -208,7 +208,7 @@ struct MaintenanceRuleChecker {
 
     mutating func noteDelivery(of notice: PendingHookNotification) {
         if let outcome = notice.outcome { return windows.undelivered[outcome] = false }
-        for node in out.keys where notice.text.contains(node) || notice.text.contains("may be out of service") {
+        for node in out.keys where notice.text.contains(node) || notice.text.contains("may still be out of service") {
             out.updateValue(nil, forKey: node)
         }
     }

@@ -38,7 +38,12 @@ struct MaintenanceSchedulerTests {
         }
         .play(weeks: 2)
         #expect(site.results == [.skipped, .skipped] && site.patched.isEmpty && site.blockedNoticeCount("") == 0)
-        #expect(site.outcomes.map(\.text) == ["2027-01-09 is in `skip`", "its entry has `paused: true`"])
+        #expect(
+            site.outcomes.map(\.text) == [
+                "2027-01-09 is listed under `skip` in the `maintenance` entry",
+                "the `maintenance` entry has `paused: true`",
+            ]
+        )
     }
 
     @Test func `a paused entry blocks no other entry, and starts in the same window once unpaused`() {
@@ -59,13 +64,13 @@ struct MaintenanceSchedulerTests {
         let site = MaintenanceScenario([(.days(-1), .begin(fault))]) { $0.traits.hasOrder = fault == .signerRemoved }
             .play(weeks: 2)
         #expect(
-            site.results == [.failed, .failed] && site.blockedNoticeCount("patches: nothing could be started") == 2
+            site.results == [.failed, .failed] && site.blockedNoticeCount("patches: maintenance could not start") == 2
         )
     }
 
     @Test func `a selector that chooses no node fails the window`() {
         let site = MaintenanceScenario { $0.entries[0].choosesNothing = true }.play()
-        #expect(site.results == [.failed] && site.blockedNoticeCount("no nodes are matched") == 1)
+        #expect(site.results == [.failed] && site.blockedNoticeCount("no nodes match") == 1)
     }
 
     @Test func `an entry that keeps failing blocks no other entry`() {
@@ -79,7 +84,8 @@ struct MaintenanceSchedulerTests {
     @Test func `windows missed while the service is down count as failed, with one notification`() {
         let site = MaintenanceScenario([(.days(-1), .restart(.graceful, after: .days(10)))]).play(weeks: 3)
         #expect(
-            site.results == [.failed, .failed, .done] && site.blockedNoticeCount("while the service was down") == 1
+            site.results == [.failed, .failed, .done]
+                && site.blockedNoticeCount("because Evenkeel was not running") == 1
         )
     }
 
@@ -102,7 +108,7 @@ struct MaintenanceSchedulerTests {
             (.zero, .begin(.badPatch)), (.days(1), .end(.badPatch)), (.days(9), .abort), (.days(10), .patch()),
         ]).play(weeks: 3)
         #expect(site.results == [.failed, .failed, .done] && site.patched == nodes)
-        #expect(site.blockedNoticeCount("the patch is bad; out of service: node-a") == 2)
+        #expect(site.blockedNoticeCount("the patch is bad; nodes out of service: node-a") == 2)
     }
 
     @Test func `a new pod names the commands that work without a journal`() {
@@ -111,7 +117,7 @@ struct MaintenanceSchedulerTests {
         }.play(weeks: 2)
         #expect(
             site.blockedNoticeCount(
-                "`evenkeel resume --from-cluster`, or abandon it with `evenkeel abort --from-cluster`"
+                "`evenkeel resume --from-cluster`, or abort it with `evenkeel abort --from-cluster`"
             ) == 1
         )
     }
@@ -153,7 +159,8 @@ struct MaintenanceSchedulerTests {
             $0.traits.isPod = true
         }.play(weeks: 3)
         #expect(
-            site.results == [.partlyDone, .skipped, .partlyDone] && site.blockedNoticeCount("it was paused by ana") == 1
+            site.results == [.partlyDone, .skipped, .partlyDone]
+                && site.blockedNoticeCount("maintenance was paused by ana") == 1
         )
     }
 
@@ -169,7 +176,9 @@ struct MaintenanceSchedulerTests {
         #expect(
             site.results == [.partlyDone, .failed, .done] && site.outcomes[0].text.description.hasSuffix("was aborted")
         )
-        #expect(site.outcomes[1].nodesDone == 0 && site.blockedNoticeCount("nor the updates have changed") == 1)
+        #expect(
+            site.outcomes[1].nodesDone == 0 && site.blockedNoticeCount("pending package updates have not changed") == 1
+        )
     }
 
     @Test(arguments: [(true, 5), (false, 1)])
@@ -215,7 +224,11 @@ struct MaintenanceSchedulerTests {
     func `a node that still needs the patch afterwards is reported and not patched again`(isPod: Bool) {
         let site = MaintenanceScenario([(.zero, .begin(.stuckPackage))]) { $0.traits.isPod = isPod }.play()
         #expect(site.results == [.partlyDone] && site.patched.sorted() == nodes)
-        #expect(site.blockedNoticeCount("node-c was not done: the node still needs") == 1)
+        #expect(
+            site.blockedNoticeCount(
+                "maintenance of node-c was not completed: the playbook ran, but its `needed` script still reports pending work"
+            ) == 1
+        )
     }
 
     // MARK: Rounds

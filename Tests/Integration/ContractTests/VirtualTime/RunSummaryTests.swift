@@ -134,7 +134,7 @@ struct RunSummaryTests {
 
     @Test func `a signal long before the service's stop request counts as a stop by the user`() {
         let summary = summary([Self.bySignal, Self.byService] + Self.halt, gap: .seconds(6))
-        #expect(summary.stopCause == .person && summary.reason == "it was paused by a signal")
+        #expect(summary.stopCause == .person && summary.reason == "the run was paused by a signal")
     }
 
     @Test func `a run is active only until its end is recorded`() {

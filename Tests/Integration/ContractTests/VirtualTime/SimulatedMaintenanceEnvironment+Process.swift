@@ -26,7 +26,9 @@ extension SimulatedMaintenanceEnvironment {
         if has(.apiDown) { throw UserError("the API does not answer") }
         if has(.keyRefused) { throw UserError("the SSH key is refused") }
         if !launch.isByService { pauseRequest = nil }
-        if launch.terms.maintenance != nil, let pauseRequest { throw UserError("it was paused by \(pauseRequest)") }
+        if launch.terms.maintenance != nil, let pauseRequest {
+            throw UserError("maintenance was paused by \(pauseRequest)")
+        }
         var events: [RunEvent] = []
         switch launch.aim {
         case .run(let entry, let nodes):

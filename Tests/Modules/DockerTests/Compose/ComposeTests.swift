@@ -274,7 +274,8 @@ struct ComposeTests {
         let hosts = [try ComposeHostFixtures.state("web-a", []), try ComposeHostFixtures.state("web-b", [])]
         #expect(ComposeHostState.duplicateMessage(among: hosts) == nil)
         #expect(
-            ComposeHostState.duplicateMessage(among: hosts + [hosts[0]])?.hasPrefix("web-a is listed twice") == true
+            ComposeHostState.duplicateMessage(among: hosts + [hosts[0]])?.hasPrefix("the host web-a is listed twice")
+                == true
         )
         var alias = hosts[0]
         alias.name = "10.0.0.1"
@@ -345,7 +346,7 @@ struct ComposeTests {
         host.unmanagedContainers = try [JSONValue(Data(text.utf8))].compactMap(ComposeContainer.unmanagedName)
         let notes = ComposeSnapshotBuilder(hosts: [host]).cluster().notes
         #expect(
-            notes.contains { "\($0)".contains("such as backup; after a reboot, they start again only if") },
+            notes.contains { "\($0)".contains("such as backup; these containers restart after a reboot only if") },
             "\(notes)"
         )
     }

@@ -30,7 +30,7 @@ struct LoadBalancerTests {
             #expect(balancer.out.withLock { $0.isEmpty } && engine.state.withLock { $0.volumes.isEmpty })
             #expect(
                 try await hosts.snapshot().notes.contains {
-                    "\($0)".contains("no load balancer server matches any host")
+                    "\($0)".contains("no host matches a server name in the load balancer")
                 }
             )
             let problems = try await hosts.healthReport().problems

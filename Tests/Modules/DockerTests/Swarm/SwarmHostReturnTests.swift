@@ -101,7 +101,7 @@ struct SwarmHostReturnTests {
             $0.json["Status"]["State"] = .string("down")
         }
         let (cluster, begin) = (swarm.cluster, swarm.now)
-        #expect(try await wait(for: cluster)?.contains("w1: bring the host up") == true)
+        #expect(try await wait(for: cluster)?.contains("w1 is not back yet; bring the host up") == true)
         let end = swarm.now
         #expect(end.since(begin) >= Self.timeout && end.since(begin) < Self.timeout + .seconds(5))
         #expect(try await wait(for: cluster)?.contains("w1") == true)

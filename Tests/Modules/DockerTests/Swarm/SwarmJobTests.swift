@@ -91,7 +91,9 @@ struct SwarmJobTests {
         let swarm = FakeSwarm(state)
         let pod = PodID(namespace: "default", name: "web")
         let refusal = try await swarm.cluster.evict(pod: pod, uid: state.tasks[0].id)
-        #expect(refusal == .blockedByBudget(message: "web keeps running until the job nightly has finished on w1"))
+        #expect(
+            refusal == .blockedByBudget(message: "web will not be stopped until the job nightly has finished on w1")
+        )
         #expect(swarm.state.nodes == state.nodes)
 
         swarm.change { $0.tasks.removeAll { $0.service == "s-nightly" } }

@@ -74,7 +74,13 @@ struct SwarmSnapshotBuilderTests {
         }
         state.services.removeAll { $0.name != "web" }
         state.images["shop/web:7"] = isImageChecked.map { SwarmImage(hasHealthCheck: $0) }
-        #expect(warnings(state).contains { $0.hasPrefix("web has no health check: requests may fail") } == isWarned)
+        #expect(
+            warnings(state).contains {
+                $0.hasPrefix(
+                    "web has no health check, so a move stops the old task before the new one is ready, and requests may fail"
+                )
+            } == isWarned
+        )
     }
 
     @Test func `a warning names the services that cannot be rolled back after a move`() throws {
@@ -85,7 +91,7 @@ struct SwarmSnapshotBuilderTests {
         state.services[web].json["PreviousSpec"]["TaskTemplate"]["ForceUpdate"] = .integer(7)
         #expect(
             warnings(state).contains {
-                $0.contains("after tasks move, `docker service rollback` has no effect on web, because")
+                $0.contains("`docker service rollback` will not work for web after the drain, because")
             }
         )
     }
@@ -205,13 +211,16 @@ struct SwarmSnapshotBuilderTests {
 
     /// After a rollback, Docker has no earlier version left, so no rollback is suggested.
     @Test(arguments: [
-        ("updating", "wait for it to finish, or roll it back with `docker service rollback web`"),
+        ("updating", "wait for it to finish, or roll the service back with `docker service rollback web`"),
         (
             "paused",
-            "resolve the cause of the pause, then run `docker service update web`, or roll it back with `docker service rollback web`"
+            "find out why it paused with `docker service ps`, correct the problem, then resume with `docker service update web`, or roll the service back with `docker service rollback web`"
         ),
         ("rollback_started", "wait for it to finish"),
-        ("rollback_paused", "resolve the cause of the pause, then run `docker service update web`"),
+        (
+            "rollback_paused",
+            "find out why it paused with `docker service ps`, correct the problem, then resume with `docker service update web`"
+        ),
     ])
     func `a service in an update is immovable, and the fix depends on the update's state`(
         _ update: String,
@@ -225,7 +234,7 @@ struct SwarmSnapshotBuilderTests {
         let what = update.hasPrefix("rollback") ? "a rollback" : "an update"
         let phase = update.hasSuffix("paused") ? "is paused" : "is in progress"
         let why: LocalizableMessage =
-            "\(what) of web \(phase), and any change to the service would continue that rollout"
+            "\(what) of web \(phase), and moving a task would resume that rollout"
         #expect(pod.evictionRisks == [.immovable(why: why, fix: LocalizableMessage(fix))])
     }
 

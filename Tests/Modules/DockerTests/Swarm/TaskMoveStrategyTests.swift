@@ -149,7 +149,7 @@ struct TaskMoveStrategyTests {
     ) throws {
         let cluster = try cluster(image: "shop/web:7", volumes: volumes, tmpfsAt: targets)
         #expect(try lossesOfWeb(in: cluster) == (lost.map { [.emptyDir($0)] } ?? []))
-        #expect(!cluster.notes.contains { "\($0)".contains("were not checked") })
+        #expect(!cluster.notes.contains { "\($0)".contains("could not check whether anonymous volumes") })
     }
 
     @Test(
@@ -165,7 +165,9 @@ struct TaskMoveStrategyTests {
     ) throws {
         let cluster = try cluster(image: reference, volumes: nil, tmpfsAt: targets)
         #expect(try lossesOfWeb(in: cluster) == (lost.map { [.emptyDir($0)] } ?? []))
-        #expect(cluster.notes.contains { "\($0)".contains("volumes of web were not checked") })
+        #expect(
+            cluster.notes.contains { "\($0)".contains("could not check whether anonymous volumes are used by web") }
+        )
     }
 
     @Test func `a bind mount loses nothing if a label decides the move, or the task cannot move`() throws {

@@ -48,7 +48,7 @@ struct ClusterDiagnosisTests {
     @Test func `the next releases are named, and what has to change before each`() {
         var cluster = Cluster(nodes: [Node(name: "w-1", allocatable: .zero, kubeletVersion: Version("1.36.2"))])
         func diagnosis() -> ClusterDiagnosis { ClusterDiagnosis(of: cluster, HealthReport(), at: Self.now) }
-        #expect(diagnosis().notes.last == "ready for 1.37; not fully checked for 1.38")
+        #expect(diagnosis().notes.last == "ready for 1.37; readiness for 1.38 was not fully checked")
         var machines = PreUpgradeNodeConfigs()
         let words = "words\t\t/usr/bin/kubelet --boot-id-file=/x --v=2 --machine-id-file /y\n"
         machines.add(
@@ -58,7 +58,10 @@ struct ClusterDiagnosisTests {
         )
         cluster.upgradeCheckData.merge(machines.evidence)
         let found = diagnosis()
-        #expect(found.notes.last == "2 things have to change before 1.37; not fully checked for 1.38")
+        #expect(
+            found.notes.last
+                == "2 things have to change before you upgrade to 1.37; readiness for 1.38 was not fully checked"
+        )
         #expect(found.nextReleases.map(\.missing) == [2, 0])
         #expect(found.findings.filter { $0.check == "next-release" }.count == 2)
     }
@@ -128,8 +131,8 @@ struct ClusterDiagnosisTests {
             Self.now
         )
         #expect(diagnosis.findings.isEmpty)
-        #expect(diagnosis.notes == ["etcd reports 3.5.9: 3 members, 1 MiB database"])
-        #expect(diagnosis.text.contains("etcd reports 3.5.9"))
+        #expect(diagnosis.notes == ["etcd 3.5.9: 3 members, 1 MiB database"])
+        #expect(diagnosis.text.contains("etcd 3.5.9"))
     }
 
     static let etcdProblems: [(EtcdStatusReport, [String])] = [
@@ -209,7 +212,7 @@ struct ClusterDiagnosisTests {
         #expect(report.id == "8e9e05c52164694d")
         #expect(report.leader == report.id)
         #expect((report.version, report.databaseBytes, report.usedBytes) == ("3.4.23", 20480, 16384))
-        #expect(report.members.map(\.name) == ["lab", "a member that has not started"])
+        #expect(report.members.map(\.name) == ["lab", "<not started>"])
         #expect(report.members.map(\.isLearner) == [false, true])
         #expect(report.alarms == [EtcdStatusReport.Alarm(member: "10", name: "NOSPACE")])
         #expect(EtcdStatusReport("404 page not found") == nil)

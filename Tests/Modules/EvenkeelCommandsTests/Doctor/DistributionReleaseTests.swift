@@ -32,7 +32,7 @@ struct DistributionReleaseTests {
         let found = try facts(cluster(Array(repeating: "v1.33.7+k3s1", count: 3)), to: "v1.34.3+k3s1")
         #expect(found.map(\.severity) == [.obstacle] && found.map(\.subject) == ["members-older-than-3.5.26"])
         let subject =
-            "cp-1, cp-2, cp-3 run v1.33.7+k3s1, whose etcd is older than 3.5.26: as of 1.34, etcd moves to 3.6"
+            "cp-1, cp-2, cp-3 run v1.33.7+k3s1, which bundles an etcd older than 3.5.26: as of Kubernetes 1.34, etcd moves to 3.6"
         #expect(found.first?.message.hasPrefix(subject) == true)
     }
 
@@ -82,8 +82,8 @@ struct DistributionReleaseTests {
         ]
         let found = try facts(cluster, through: ["v1.36.3+rke2r1"], to: "v1.37.0+rke2r1")
         let effects = [
-            "ingress-nginx is running: as of 1.36, the rke2-images and rke2-images-core archives omit its images",
-            "ingress-nginx is running: as of 1.37, RKE2 no longer ships its chart",
+            "ingress-nginx is running: as of Kubernetes 1.36, the rke2-images and rke2-images-core archives omit its images",
+            "ingress-nginx is running: as of Kubernetes 1.37, RKE2 no longer ships its chart",
         ]
         let starts: [String] = found.map { $0.message.split(separator: ",").prefix(2).joined(separator: ",") }
         #expect(starts.sorted() == (shippedBy == nil ? [] : effects))

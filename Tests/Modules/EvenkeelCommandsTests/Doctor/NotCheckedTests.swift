@@ -34,7 +34,9 @@ struct NotCheckedTests {
         #expect(try findings(.notChecked, cluster) == ["warning: \(message)"])
         let found = diagnosis(cluster)
         #expect(found.findings.map { "\($0.severity): \($0.message)" } == ["warning: \(message)"])
-        #expect(found.notes.last == "not fully checked for 1.35; not fully checked for 1.36")
+        #expect(
+            found.notes.last == "readiness for 1.35 was not fully checked; readiness for 1.36 was not fully checked"
+        )
         #expect(found.nextReleases.map(\.fullyChecked) == [false, false])
     }
 
@@ -67,7 +69,7 @@ struct NotCheckedTests {
         var cluster = cluster()
         cluster.upgradeCheckData.addOns = [RunningAddOn(name: "Cilium", release: Version("1.99.0"))]
         try expectMissed(
-            "could not check the add-on Cilium 1.99.0: this version of Evenkeel does not know that release",
+            "could not check the add-on Cilium 1.99.0: this version of Evenkeel has no compatibility data for that release",
             in: cluster
         )
     }
@@ -79,14 +81,19 @@ struct NotCheckedTests {
         cluster.upgradeCheckData.merge(machines.evidence)
         let message = "warning: could not check the kubelet's arguments on w-1: no route"
         #expect(try findings(.notChecked, cluster) == [message])
-        #expect(diagnosis(cluster).notes.last == "not fully checked for 1.35; not fully checked for 1.36")
+        #expect(
+            diagnosis(cluster).notes.last
+                == "readiness for 1.35 was not fully checked; readiness for 1.36 was not fully checked"
+        )
     }
 
     @Test func `the doctor does not say ready if a part of the health report is missing`() {
         var report = HealthReport()
         report.skippedChecks = ["the deprecated APIs in use: 503"]
         let text = diagnosis(cluster(), report).text
-        #expect(text.contains("not fully checked for 1.35") && text.hasSuffix("0 broken, 1 warning, 0 notes."))
+        #expect(
+            text.contains("readiness for 1.35 was not fully checked") && text.hasSuffix("0 broken, 1 warning, 0 notes.")
+        )
     }
 
     @Test(arguments: [("1.20.5", "1.21.0", true), ("1.23.5", "1.24.0", false)])
@@ -106,23 +113,30 @@ struct NotCheckedTests {
 
     @Test func `releases after the last one of the table are not checked`() throws {
         let message =
-            "could not check what later Kubernetes releases remove: "
-            + "this version of Evenkeel only knows releases up to 1.37"
+            "could not check for removals in newer Kubernetes releases: "
+            + "this version of Evenkeel has data only for releases up to 1.37"
         #expect(try findings(.notChecked, cluster(at: "1.40.2"), to: "1.41.0") == ["warning: \(message)"])
         #expect(try findings(.notChecked, cluster(at: "1.36.2"), to: "1.37.0").isEmpty)
         #expect(try findings(.notChecked, cluster(at: "1.41.0"), to: "1.41.1").isEmpty)
         #expect(diagnosis(cluster(at: "1.38.0")).findings.map(\.message) == [message])
-        #expect(diagnosis(cluster(at: "1.36.0")).notes.last == "ready for 1.37; not fully checked for 1.38")
+        #expect(
+            diagnosis(cluster(at: "1.36.0")).notes.last == "ready for 1.37; readiness for 1.38 was not fully checked"
+        )
     }
 
     @Test func `an outdated add-on counts against both next releases, and is reported once`() throws {
         var cluster = cluster()
         cluster.upgradeCheckData.addOns = [RunningAddOn(name: "Cilium", release: Version("1.15.7"))]
-        let message = "Cilium 1.15.7 supports Kubernetes up to 1.29"
-        let summary = "add-ons recognized by their images: Cilium 1.15.7; other images were not checked"
+        let message = "Cilium 1.15.7 supports Kubernetes only up to 1.29"
+        let summary = "add-ons recognized from their images: Cilium 1.15.7; other images were not checked"
         #expect(try findings(.addOn, cluster) == ["warning: \(message)", "note: \(summary)"])
         let found = diagnosis(cluster)
         #expect(found.findings.map(\.message) == [message])
-        #expect(found.notes == [summary, "1 thing has to change before 1.35; 1 thing has to change before 1.36"])
+        #expect(
+            found.notes == [
+                summary,
+                "1 thing has to change before you upgrade to 1.35; 1 thing has to change before you upgrade to 1.36",
+            ]
+        )
     }
 }

@@ -43,8 +43,8 @@ struct InitInventoryTests {
             try site.scratch.write(variables, to: "spray/inventory/site/group_vars/all/all.yml")
 
             let result = try await site.run("\(Self.command) spray/inventory/site/\(name)")
-            result.prints("The inventory has 4 of 5 nodes. Missing: worker-5.", "ansible_become_password is ignored")
-                .prints("External hosts: store.", "Login works on 5 of 6 machines.")
+            result.prints("The inventory covers 4 of 5 nodes. Missing: worker-5.", "ansible_become_password is ignored")
+                .prints("External hosts: store.", "SSH login succeeded on only 5 of 6 machines.")
                 .prints("--input KUBESPRAY=\(site.scratch.path("spray")) ", "--input INVENTORY=\(inventory) ")
             let settings = try site.scratch.text("evenkeel.yaml")
             #expect(settings.contains("  - {name: store, address: '127.0.78.5', role: etcd}\n"))
@@ -60,7 +60,7 @@ struct InitInventoryTests {
                 "ansible_user=\(NSUserName()) ansible_port=\(site.port) ansible_ssh_private_key_file=~/client_key"
             try site.scratch.write("worker-1 ansible_connection=local\nworker-[2:5] \(login)\n", to: "hosts.ini")
             try await site.shell("HOME=$PWD \"$0\" \(Self.command) hosts.ini")
-                .prints("ansible_connection is local", "(worker-1)", "Login works on 4 of 5 nodes")
+                .prints("ansible_connection is local", "(worker-1)", "SSH login succeeded on only 4 of 5 nodes")
             #expect(
                 try site.scratch.text("evenkeel.yaml").hasPrefix(
                     "# yaml-language-server: $schema=./evenkeel.schema.json"
@@ -82,7 +82,7 @@ struct InitInventoryTests {
                 PATH=/missing "$0" \(Self.command) inventory.json \(login)
                 """
             )
-            result.says("not on the PATH: install ansible-core").prints("The inventory has 4 of 5 nodes.")
+            result.says("not on the PATH: install ansible-core").prints("The inventory covers 4 of 5 nodes.")
         }
     }
 
@@ -96,10 +96,10 @@ struct InitInventoryTests {
 
             try site.scratch.write("[web]\nshop-1\n", to: "other/hosts.ini")
             try await site.run("\(Self.command) other/hosts.ini", exits: 64)
-                .says("no host in other/hosts.ini matches a node of this cluster")
+                .says("no host in other/hosts.ini matches the name or address of any node in this cluster")
             try site.scratch.write("$ANSIBLE_VAULT;1.1;AES256\n3031\n", to: "other/group_vars/all.yml")
             try await site.run("\(Self.command) other/hosts.ini", exits: 1).says("ANSIBLE_VAULT_PASSWORD_FILE")
-            try await site.run("\(Self.command) missing.ini", exits: 64).says("inventory not found")
+            try await site.run("\(Self.command) missing.ini", exits: 64).says("inventory missing.ini not found")
             #expect(!site.scratch.has("evenkeel.yaml"))
         }
     }

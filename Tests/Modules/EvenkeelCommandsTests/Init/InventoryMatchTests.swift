@@ -41,7 +41,7 @@ struct InventoryMatchTests {
         let found = try match(hosts, cluster("a", "b", "c", "d.example.com", "e", "f"))
         let names = ["a": "A", "b": "second", "c": "c.example.com", "d.example.com": "d", "e": "fifth"]
         #expect(found.hosts.mapValues(\.name) == names)
-        #expect(found.lines(nodeCount: 6) == ["The inventory has 5 of 6 nodes. Missing: f."])
+        #expect(found.lines(nodeCount: 6) == ["The inventory covers 5 of 6 nodes. Missing: f."])
     }
 
     @Test func `a short name that fits several machines, or another domain, is not guessed`() throws {
@@ -82,13 +82,14 @@ struct InventoryMatchTests {
         let found = try match(["a": variables], cluster("a"))
         #expect(found.hosts["a"]?.ssh == NodeSSHSettings())
         let notes = [
-            "  ansible_host is ignored: it is encrypted (a)", "  ansible_port is ignored: it is not a port (a)",
-            "  ansible_private_key_file is ignored: it is not a file on this host (a)",
-            "  ansible_ssh_common_args is ignored: it uses a proxy other than ProxyJump: use --jump (a)",
-            "  ansible_ssh_pass is ignored: Evenkeel logs in with a key (a)",
-            "  ansible_user is ignored: it is a Jinja template (a)",
+            "  ansible_host is ignored on hosts where it is encrypted (a)",
+            "  ansible_port is ignored on hosts where it is not a valid port number (a)",
+            "  ansible_private_key_file is ignored on hosts where it does not point to a file on this host (a)",
+            "  ansible_ssh_common_args is ignored on hosts where it configures a proxy other than ProxyJump; use --jump instead (a)",
+            "  ansible_ssh_pass is ignored: Evenkeel logs in with an SSH key instead (a)",
+            "  ansible_user is ignored on hosts where it is a Jinja template (a)",
         ]
-        #expect(found.lines(nodeCount: 1) == ["The inventory has all nodes."] + notes)
+        #expect(found.lines(nodeCount: 1) == ["The inventory covers all nodes."] + notes)
     }
 
     @Test func `an etcd host is a machine unless it is a Node under another name`() throws {

@@ -116,13 +116,20 @@ struct SiteKindTests {
 
     @Test func `a kind that is not known comes with the reason and the choices`() async throws {
         let unreached = try advice(try await Site().cluster()).lines().joined(separator: "\n")
-        #expect(unreached.hasPrefix("Cluster type: unknown: the cluster uses kubeadm, but no node reported"))
+        #expect(
+            unreached.hasPrefix(
+                "Evenkeel cannot choose an upgrade playbook because it could not tell whether the kubelets in this kubeadm cluster"
+            )
+        )
         for name in ["kubeadm-upgrade", "kubeadm-upgrade-binaries", "kubespray-upgrade"] {
             #expect(unreached.contains("--playbook \(name) "))
         }
         var refused = try await Site(certificates: nil).cluster()
         refused.upgradeCheckData.failedQueries[.configuration] = "403"
-        #expect(try advice(refused).lines().first == "Cluster type: unknown: cannot read the kubeadm config: 403.")
+        #expect(
+            try advice(refused).lines().first
+                == "Evenkeel cannot choose an upgrade playbook because the kubeadm config could not be read: 403."
+        )
     }
 
     @Test func `the command names the next minor, or the version of an unfinished upgrade`() async throws {

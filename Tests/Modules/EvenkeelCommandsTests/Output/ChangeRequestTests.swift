@@ -162,7 +162,10 @@ struct ChangeRequestTests {
         later.notes.controlPlane = later.plan.waves[0].nodes
         let page = ChangeRequestDocument(later, file: "plan.json", language: language).markdown
         #expect(
-            page.contains(language == .en ? "The canary does not protect the control plane" : "카나리보다 먼저"),
+            page.contains(
+                language == .en
+                    ? "These control-plane nodes are maintained before the canary has tested the change" : "카나리보다 먼저"
+            ),
             "\(page)"
         )
     }

@@ -60,13 +60,31 @@ struct HaltAdviceTests {
 
     @Test func `a halt names the step, and offers the undo, then a new plan, then the resume`() {
         let advice = [
-            "Step “firewall” is suspected; `resume` will run it on the other nodes too, starting with a single",
-            "  node.",
-            "Undo it on a now:  evenkeel undo a --state-dir s",
+            "Likely cause: step “firewall”.", "`resume` would apply the same change to the remaining nodes.",
+            "Roll back a:  evenkeel undo a --state-dir s",
             "Abort, fix the package or playbook, and plan again:  evenkeel abort --state-dir s",
             "Or fix a, then resume:  evenkeel resume --state-dir s",
         ]
         #expect(Array(Self.screen(of: Self.history(Self.halt)).suffix(5)) == advice)
+    }
+
+    @Test func `a halt fits in five lines, with one next step, however many nodes have failed`() throws {
+        let second: [RunEvent] = [
+            .cordoned(node: "b"), .drained(node: "b"), .stepFinished(node: "b", step: 0, report: Self.step),
+            .nodeFailed(node: "b", phase: .verifying, reason: "no pod"),
+        ]
+        let events = Self.halt.dropLast() + second + Self.halt.suffix(1) + Self.undo
+        let suspects = try #require(RunStatusReport(Self.history(Array(events))).suspectSteps)
+        let advice = HaltAdvice(suspects, SuggestedCommands(locationOptions: []))
+        #expect(
+            advice.appended(to: "halted", isTerminal: true) == """
+                halted
+                Likely cause: step “firewall”
+                Rolled back and in service: a
+                Roll back b: `evenkeel undo b`
+                Details: `evenkeel status`
+                """
+        )
     }
 
     @Test func `the JSON names the first command of the screen, and never a resume`() {
@@ -80,7 +98,29 @@ struct HaltAdviceTests {
         let updates = PlannedUpdates(byNode: ["a": [PackageUpdate("corp-firewall", from: "1", to: "2")], "b": []])
         session.changes = PlannedChanges(kinds: [:], updates: updates)
         let report = RunStatusReport(Self.history([.sessionStarted(by: session)] + Self.halt.dropFirst()))
-        #expect(report.likelyCause == "step “firewall” is suspected (corp-firewall 1 -> 2)")
+        #expect(report.likelyCause == "step “firewall” (corp-firewall 1 -> 2)")
+    }
+
+    @Test func `a plan warns of the updates of a failed node, until one of them changes or a node passes`() throws {
+        let updates = [PackageUpdate("corp-net", from: "1", to: "2"), PackageUpdate("tool", from: "1", to: "2")]
+        var session = try #require(Self.session.session)
+        session.changes = PlannedChanges(kinds: [:], updates: PlannedUpdates(byNode: ["a": updates]))
+        let start: [RunEvent] = [.sessionStarted(by: session)]
+        let failed = Self.history(start + Self.halt.dropFirst())
+        let passed = Self.history(
+            start + Self.halt.dropFirst().dropLast(2) + [
+                .verified(node: "a"), .uncordoned(node: "a"), .recovered(node: "a"),
+            ]
+        )
+        func warning(_ runs: [RunHistory], _ updates: [PackageUpdate]) -> String? {
+            FailedUpdates(runs).warning(for: PlannedUpdates(byNode: ["b": updates]))?.message.description
+        }
+        #expect(
+            warning([failed], updates)
+                == "this plan installs corp-net 2, tool 2, but a failed after the same update in run-1"
+        )
+        #expect(warning([failed], [PackageUpdate("corp-net", from: "1", to: "3"), updates[1]]) == nil)
+        #expect(warning([passed, failed], updates) == nil)
     }
 
     @Test func `the history lists the unchanged versions of a failed node once`() {
@@ -92,7 +132,7 @@ struct HaltAdviceTests {
 
     @Test func `a step without an undo is named in place of the command`() {
         let lines = Self.screen(of: Self.history(Self.halt, hasUndo: false))
-        #expect(lines.contains { $0.hasPrefix("Cannot undo a: ") && $0.contains("“firewall”") })
+        #expect(lines.contains { $0.hasPrefix("Cannot roll back a: ") && $0.contains("“firewall”") })
         #expect(!lines.contains { $0.contains("evenkeel undo") })
     }
 
@@ -106,13 +146,13 @@ struct HaltAdviceTests {
         #expect(history.state == .halted && history.summary.stopCause == .failure)
         let text = Self.screen(of: history).joined(separator: "\n")
         #expect(text.contains("undo of a") && text.contains("Rolled back and in service: a."))
-        #expect(text.contains("`resume` will run it on the other nodes too"))
+        #expect(text.contains("`resume` would apply the same change"))
         #expect(!text.contains("resumed") && !text.contains("evenkeel undo"))
     }
 
     @Test func `the log of an undo has no second start, and says that the steps are undone`() {
         let lines = RunEventLog(Self.history(Self.halt + Self.undo), of: nil).entries.map(\.text)
         #expect(lines.count { $0.hasPrefix("started by") } == 1)
-        #expect(lines.contains("a: uncordoned, with its steps undone"))
+        #expect(lines.contains("a: rolled back and uncordoned"))
     }
 }

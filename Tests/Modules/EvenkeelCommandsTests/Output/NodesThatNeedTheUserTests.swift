@@ -102,9 +102,11 @@ struct NodesThatNeedTheUserTests {
         for lines in [screens.run, screens.status] {
             let text = lines.joined(separator: " ").split(separator: " ").joined(separator: " ")
             #expect(
-                text.contains("running for 1 min 49 s (4 s on other nodes), times out in 8 min 11 s; output: Wait")
+                text.contains(
+                    "running for 1 min 49 s (typically 4 s on other nodes), times out in 8 min 11 s; output: Wait"
+                )
             )
-            #expect(!lines[0].contains("left") && !text.contains("Nothing to do"))
+            #expect(!lines[0].contains("left") && !text.contains("No action needed"))
         }
         #expect(Self.screens(failed: 0, hung: 0).status[0].contains("left"))
     }
@@ -210,7 +212,7 @@ struct NodesThatNeedTheUserTests {
         }
         let first = RunStatusReport(Self.history(waves, maintained("a", in: 1)))
         #expect(first.nodes.map { "\($0.node) \($0.wave) \($0.phase.rawValue)" } == ["b 2 waiting", "a 3 waiting"])
-        #expect(first.nodesDone == 0 && first.versionStep?.text == "1 of 2 on v1.35.1 (version 1 of 2)")
+        #expect(first.nodesDone == 0 && first.versionStep?.text == "1 of 2 nodes at v1.35.1 (upgrade 1 of 2)")
         let events = maintained("a", in: 1) + maintained("b", in: 2) + maintained("a", in: 3)
         let second = RunStatusReport(Self.history(waves, events))
         #expect(second.nodes.map { "\($0.node) \($0.wave) \($0.phase.rawValue)" } == ["a 3 recovered", "b 4 waiting"])

@@ -57,15 +57,17 @@ struct PlanSequenceTests {
         let rows = lines.drop { !$0.hasPrefix("WAVE") }.dropFirst().prefix(9)
         let expected = [
             "- v1.33.4 machine etcd-1 (etcd)", "1 v1.33.4 cp-1",
-            "- v1.33.4 once: renew the proxy (on the first control-plane node)",
-            "- v1.34.3 add-on due: Cilium 1.19 or 1.20", "- v1.34.3 once: upgrade Cilium (on the operator's host)",
+            "- v1.33.4 run-once step: renew the proxy (on the first control-plane node)",
+            "- v1.34.3 add-on due: Cilium 1.19 or 1.20",
+            "- v1.34.3 run-once step: upgrade Cilium (on the operator's host)",
             "- v1.34.3 machine etcd-1 (etcd)", "2 v1.34.3 cp-1",
-            "- v1.34.3 once: renew the proxy (on the first control-plane node)", "3 v1.34.3 w-1",
+            "- v1.34.3 run-once step: renew the proxy (on the first control-plane node)", "3 v1.34.3 w-1",
         ]
         #expect(zip(rows, expected).count { $0.hasPrefix($1) } == expected.count, "\(lines)")
         #expect(lines.first == "OK All 2 nodes and 1 machine can be upgraded to v1.34.3.")
-        #expect(lines.contains { $0.contains("up to 1.33: it is due before 1.34") }, "\(lines)")
-        #expect(lines.contains { $0.hasSuffix("with the operator's keys: \u{201C}upgrade Cilium\u{201D}.") })
+        #expect(lines.contains { $0.contains("up to 1.33: the add-on must be upgraded before 1.34") }, "\(lines)")
+        let warning = "with access to the operator's keys (steps: \u{201C}upgrade Cilium\u{201D})."
+        #expect(lines.joined(separator: " ").contains(warning), "\(lines)")
     }
 
     @Test func `a plan with only a machine is no empty plan`() throws {
@@ -74,7 +76,7 @@ struct PlanSequenceTests {
         plan.tasks = [BetweenWavesTask(name: Self.etcd.name, point: .beforeFirstNode, machine: Self.etcd)]
         let lines = try Self.lines(plan)
         #expect(
-            lines.starts(with: ["OK etcd-1 can be maintained.", "No node is drained. Nothing has been changed yet."])
+            lines.starts(with: ["OK etcd-1 can be maintained.", "No drains needed. Nothing has been changed yet."])
         )
         #expect(lines.contains("machine etcd-1 (etcd)") && lines.last == "evenkeel run plan.json", "\(lines)")
     }
@@ -113,7 +115,7 @@ struct PlanSequenceTests {
         #expect(english.contains("machine etcd-1 (etcd), for v1.33.4 → wave 1: cp-1"), "\(english)")
         #expect(english.contains("## What runs on the operator's host"))
         let korean = ChangeRequestDocument(content, file: nil, language: .ko).markdown
-        for words in ["1 machine", "machine etcd-1", "→ once", "add-on due", "operator's"] {
+        for words in ["1 machine", "machine etcd-1", "→ run-once step", "add-on due", "operator's"] {
             #expect(english.contains(words) && !korean.contains(words), "\(words)")
         }
     }

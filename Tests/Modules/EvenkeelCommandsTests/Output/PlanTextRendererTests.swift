@@ -61,7 +61,7 @@ struct PlanTextRendererTests {
         #expect(text.split(separator: "\n", omittingEmptySubsequences: false).count < 24, "\(text)")
         #expect(
             text.contains(
-                "300 packages on 1000 nodes, with a reboot on 1000.\n    package-7 1.0-1 -> 1.0-2: 1000 nodes, reboot"
+                "300 packages on 1000 nodes. Nodes that need a reboot: 1000.\n    package-7 1.0-1 -> 1.0-2: 1000 nodes, reboot"
             )
         )
         let document = PlanFileContent(plan: plan, notes: PlanNotes())
@@ -79,7 +79,7 @@ struct PlanTextRendererTests {
         var plan = Self.plan(.small())
         let inputs = ["FORCE": "yes", "PROXY": "http://kim:word@proxy"]
         plan.playbook = PlaybookStoredInPlan(file: "reboot.yaml", text: "", inputs: inputs)
-        #expect(!Self.text(plan).contains("Start-first:"))
+        #expect(!Self.text(plan).contains("(start-first)"))
         plan.policy.startFirst = .always
         var notes = PlanNotes()
         notes.measuredNodes = 0
@@ -89,8 +89,11 @@ struct PlanTextRendererTests {
             next: .save(arguments: nil),
             style: TextLayoutOptions(width: 200)
         ).text
-        #expect(text.contains(" (FORCE=yes, PROXY=…). Default timings: no earlier run.\n"), "\(text)")
-        #expect(text.contains("Start-first:"))
+        #expect(
+            text.contains(" (FORCE=yes, PROXY=…). Time estimates are defaults, because there are no earlier runs.\n"),
+            "\(text)"
+        )
+        #expect(text.contains("(start-first)"))
     }
 
     @Test func `every pod of a shared cause is named with its node`() {
@@ -144,7 +147,10 @@ struct PlanTextRendererTests {
 
     @Test func `a shared cause is printed once, with the name that its fix needs`() {
         let text = Self.text(Self.plan(.pinned())).singleSpaced
-        #expect(text.ranges(of: "shop/es allows 1 unavailable at a time, but 2 would be down").count == 1, "\(text)")
+        #expect(
+            text.ranges(of: "shop/es allows only 1 unavailable at a time and 2 pods would be down").count == 1,
+            "\(text)"
+        )
         #expect(text.contains("also applies to shop/es-2 on w-1"), "\(text)")
         #expect(text.contains("relax the PDB shop/es to allow 2 unavailable"), "\(text)")
     }
@@ -152,7 +158,9 @@ struct PlanTextRendererTests {
     /// The only database pod is pinned to its node, and so are twenty members of a search cluster.
     @Test func `a full outage is listed before pods whose workload stays available`() throws {
         let text = Self.text(Self.plan(.nodeBound(["postgres"], members: 20))).singleSpaced
-        let outage = try #require(text.firstRange(of: "StatefulSet shop/postgres is down for 2 min 30 s to 13 min"))
+        let outage = try #require(
+            text.firstRange(of: "StatefulSet shop/postgres will be down for 2 min 30 s to 13 min")
+        )
         let others = try #require(text.firstRange(of: "20 pods will be down until their own nodes are back"))
         #expect(outage.lowerBound < others.lowerBound, "\(text)")
     }
@@ -168,7 +176,7 @@ struct PlanTextRendererTests {
     @Test func `pods of one workload that each block their node are all named with it`() {
         let text = Self.text(Self.plan(.doNotEvict())).singleSpaced
         #expect(text.contains("3 pods must not be evicted now"), "\(text)")
-        #expect(text.contains("shop/mongodb-1 on w-1 must not be evicted"), "\(text)")
+        #expect(text.contains("shop/mongodb-1 on w-1 is marked as unsafe to evict"), "\(text)")
         #expect(text.contains("also applies to shop/mongodb-2 on w-2, shop/mongodb-3 on w-3"), "\(text)")
         #expect(!text.contains("wait for the pod to finish"), "\(text)")
     }
@@ -176,7 +184,10 @@ struct PlanTextRendererTests {
     @Test func `a default budget that blocks many nodes is a cause of its own, with their number`() {
         let text = Self.text(Self.plan(.unready()), TextLayoutOptions(width: 200))
         for workload in ["web", "api"] {
-            #expect(text.contains("the default budget for StatefulSet shop/\(workload) (maxUnavailable 1)"), "\(text)")
+            #expect(
+                text.contains("Evenkeel's default budget for StatefulSet shop/\(workload) (maxUnavailable 1)"),
+                "\(text)"
+            )
         }
         #expect(text.contains("13 more (--verbose)"), "\(text)")
     }
@@ -216,7 +227,7 @@ struct PlanTextRendererTests {
     }
 
     @Test(arguments: [
-        ("Service", "No service exceeds its limit."), ("Deployment", "No PodDisruptionBudget is violated."),
+        ("Service", "No service exceeds its disruption limit."), ("Deployment", "No PodDisruptionBudget is violated."),
     ])
     func `the safety guarantee uses the wording of the orchestrator`(kind: String, promise: String) {
         let nodes = ["w-1", "w-2", "w-3"]

@@ -95,14 +95,15 @@ struct RunProgressDisplayTests {
 
     @Test func `a wait says why and for how long`() {
         func lines(_ wait: RunWaitReason) -> [String] { RunLogFormatter().lines(for: .waiting(wait, at: Self.start)) }
-        let spent = "09:00:00  wave 4: cannot start yet: budget shop/web is spent; "
+        let spent = "09:00:00  wave 4 cannot start yet: budget shop/web is spent; "
         let unproven = RunWaitReason.unsafeWave(
             wave: 4,
             reason: "budget shop/web is spent",
             until: Self.start + .seconds(900)
         )
-        #expect(lines(unproven) == [spent + "waiting until 09:15:00 (another 15 min), then halting safely"])
-        let blind = "09:00:00  cannot reach the API: connection refused; no new node starts until it responds"
+        #expect(lines(unproven) == [spent + "the run will halt if it is still waiting at 09:15:00 (in 15 min)"])
+        let blind =
+            "09:00:00  API server unreachable: connection refused; maintenance will not start on any more nodes until the API server responds"
         #expect(lines(.watchLost(reason: "connection refused")) == [blind])
     }
 

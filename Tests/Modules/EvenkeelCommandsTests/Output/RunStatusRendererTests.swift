@@ -85,7 +85,7 @@ struct RunStatusRendererTests {
     }
 
     @Test func `a node that keeps an external cordon is named when the run is done`() {
-        #expect(Self.screen("waived").contains("worker-1 is done, and was left cordoned: as before, by anna@ops"))
+        #expect(Self.screen("waived").contains("worker-1 is done, but was left cordoned: as before, by anna@ops"))
         #expect(!Self.screen("finished").contains { $0.contains("left cordoned") })
     }
 

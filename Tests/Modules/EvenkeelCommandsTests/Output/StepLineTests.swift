@@ -18,7 +18,7 @@ struct StepLineTests {
         (.stepNotice(node: "a", step: "patch", text: "x waits"), "a: patch: notice: x waits"),
         (
             .stepRetried(node: "a", step: "join", failedAttempt: 2, attempts: 7, reason: "exit status 1"),
-            "a: join: attempt 2 of 7 failed, retrying: exit status 1"
+            "a: step “join” failed on attempt 2 of 7 (exit status 1); retrying"
         ),
     ])
     func `the log says what a step did`(event: RunEvent, line: String) {
@@ -37,7 +37,13 @@ struct StepLineTests {
             return formatter.lines(for: .event(event, at: Instant(milliseconds: 0)))
         }
         #expect(lines.count == count)
-        #expect(lines.last?.contains(isVerbose ? "d has no systemd" : "check skipped on more nodes") == true)
+        #expect(
+            lines.last?.contains(
+                isVerbose
+                    ? "d has no systemd"
+                    : "the “machine state before and after maintenance” check was also skipped on other nodes"
+            ) == true
+        )
     }
 
     @Test func `the end of a rollback is named so`() {

@@ -81,7 +81,10 @@ struct TaskStatusTests {
         let started = RunEvent.taskStarted(task: Self.etcd)
         #expect(screen([started]).contains("etcd-1 (v1.36.2): started but not finished"))
         let aborted = screen([started, .aborting(by: "kim@ops"), .aborted])
-        #expect(aborted.contains("An abort does not undo a task") && !aborted.contains("Nothing to do"))
+        #expect(
+            aborted.contains("An abort does not roll back run-once steps or work on external hosts")
+                && !aborted.contains("No action needed")
+        )
     }
 
     @Test func `a killed task continues unattended, and one that fails during a stop needs a person`() {

@@ -11,6 +11,6 @@ struct TextFileDecoderTests {
     @Test func `text of another encoding is refused with its line, and without its content`() {
         let latin = Data("# caf\u{E9}\nrm -r /srv/donn".utf8) + [0xE9] + Data("es\n".utf8)
         let error = #expect(throws: UserError.self) { try TextFileDecoder.decode(latin, of: "a.yaml") }
-        #expect(error?.description == "a.yaml:2: not valid UTF-8: save the file as UTF-8")
+        #expect(error?.description == "a.yaml:2: invalid UTF-8 (save the file as UTF-8)")
     }
 }

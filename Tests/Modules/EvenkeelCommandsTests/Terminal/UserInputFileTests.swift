@@ -30,7 +30,7 @@ struct UserInputFileTests {
         let error = #expect(throws: UserError.self) {
             try UserSpecifiedFileReader.contents(of: "/dev/zero", limit: 1 << 20)
         }
-        #expect(error?.description == "/dev/zero: is larger than 1 MiB: is this the right file?")
+        #expect(error?.description == "/dev/zero: exceeds the size limit of 1 MiB: is this the right file?")
         let missing = try UserSpecifiedFileReader.contents(of: "/nonexistent/file")
         #expect(missing == nil)
     }
@@ -43,7 +43,7 @@ struct UserInputFileTests {
                 #expect(text == "cluster: a\n")
             } else {
                 let error = #expect(throws: UserError.self) { try SettingsFile.trustedText(of: path) }
-                #expect(error?.description.contains("run chmod go-w") == true)
+                #expect(error?.description.contains("run `chmod go-w") == true)
             }
         }
     }

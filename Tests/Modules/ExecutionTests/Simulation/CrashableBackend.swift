@@ -383,7 +383,6 @@ final class CrashableBackend: ClusterMaintenanceAPI, NodeShell, RunJournal, RunS
         shared.state.withLock { $0.samples += samples }
     }
 
-    func runs() async throws -> [RunMetadata] { [] }
     func samples(of run: String) async throws -> [RunHealthSample] { [] }
     func ownershipID(of run: String) async throws -> String? { shared.state.withLock(\.term) }
 

@@ -25,7 +25,7 @@ struct HAProxyObserverTests {
         ("steady", "w2", "HAProxy reports DOWN (L4CON)"), ("falling", "w2", "HAProxy reports UP 2/3 (L4CON)"),
         ("drain", "w1", "HAProxy reports DRAIN (L7OK)"), ("drain", "w3", "HAProxy reports DRAIN"),
         ("maint", "w1", "HAProxy reports MAINT"), ("maint", "w6", "HAProxy reports MAINT (via web/w1)"),
-        ("steady", "w5", "its weight in HAProxy is 0"),
+        ("steady", "w5", "the server's weight in HAProxy is 0"),
     ])
     func `a server fails if it gets no users or its last check has failed`(
         recording: String,
@@ -44,7 +44,7 @@ struct HAProxyObserverTests {
         node: String,
         shown: String
     ) throws {
-        let reason: LocalizableMessage = "HAProxy is still running its checks and reports \(shown)"
+        let reason: LocalizableMessage = "HAProxy is still running its health checks and currently reports \(shown)"
         #expect(try answer(node, in: table(recording)) == .noData(reason))
     }
 

@@ -40,7 +40,7 @@ struct ExternalAddressObserverTests {
         let before = try await observer.observe()
         #expect(before.keys.map(\.name) == ["192.0.2.7:80"] && Array(before.values) == [.works])
         site.state.withLock { ($0.hasService, $0.answers) = (hasService, false) }
-        let failure = ServiceObservation.Answer.fails("it is unreachable from this host")
+        let failure = ServiceObservation.Answer.fails("the address is unreachable from this host")
         #expect(Array(try await observer.observe().values) == (hasService ? [failure] : []))
     }
 

@@ -41,20 +41,22 @@ struct ProbeObserverTests {
         let answers = try await ProbeObserver(probes, prober: DefaultWorkloadProber(), time: ManualClock()).observe()
         #expect(answers.count == 2)
         #expect(answers[observation("good")] == .works)
-        #expect(answers[observation("bad")] == .fails("its command failed or timed out"))
+        #expect(answers[observation("bad")] == .fails("the probe command failed or timed out"))
     }
 
     @Test func `a probe has no data if Evenkeel could not run it, or was stalled`() async throws {
         for prober in [FixedProber(result: .missed), FixedProber(result: .failed, duration: .seconds(60))] {
             let answers = try await observe([probe("true", name: "page")], by: prober)
-            #expect(answers == [observation("page"): .noData("Evenkeel could not run the probe")])
+            #expect(
+                answers == [observation("page"): .noData("Evenkeel could not run the probe or get its result in time")]
+            )
         }
     }
 
     @Test func `a probe through an unreachable node has no data, and that node is its source`() async throws {
         let answers = try await observe([probe("true", name: "page", via: "w1")], by: FixedProber(result: .failed))
         #expect(
-            answers == [observation("page", from: "w1"): .noData("Evenkeel cannot reach w1, which sends the probe")]
+            answers == [observation("page", from: "w1"): .noData("Evenkeel cannot reach w1, where the probe runs")]
         )
     }
 

@@ -45,7 +45,7 @@ struct EtcdMemberRemovalTests {
     @Test(arguments: [
         ("kubeadm's", member("3", "cp-3", at: "10.0.0.3")), ("k3s's", member("3", "cp-3-1f2e3d4c", at: "10.0.0.3")),
         ("one on a network of its own", member("3", "cp-3", at: "192.168.7.3")),
-        ("one that never started", member("3", "a member that has not started", at: "10.0.0.3")),
+        ("one that never started", member("3", "<not started>", at: "10.0.0.3")),
     ])
     func `the dead node's member is found`(kind: String, member: EtcdStatusReport.Member) throws {
         let removal = try #require(try Self.removal(Self.kubeadm.dropLast() + [member]))
@@ -60,8 +60,9 @@ struct EtcdMemberRemovalTests {
     }
 
     @Test(arguments: [
-        ("alive", kubeadm, ["1", "2", "3"], "1"), ("alive", kubeadm, ["1", "2"], "3"),
-        ("no leader", kubeadm, ["1", "2"], ""), ("needs 2 healthy, but has only 1", kubeadm, ["1"], "1"),
+        ("is still active", kubeadm, ["1", "2", "3"], "1"), ("is still active", kubeadm, ["1", "2"], "3"),
+        ("no leader", kubeadm, ["1", "2"], ""),
+        ("needs 2 healthy for quorum but has only 1 confirmed healthy", kubeadm, ["1"], "1"),
         ("cannot tell which", kubeadm.dropLast() + [member("3", "cp-2", at: "10.0.0.3")], ["1", "2"], "1"),
         ("cannot tell which", kubeadm.dropLast() + [member("3", "cp-3", at: "10.0.0.1")], ["1", "2"], "1"),
         ("cannot tell which", kubeadm + [member("4", "cp-3-1f2e3d4c", at: "10.0.0.3")], ["1", "2"], "1"),

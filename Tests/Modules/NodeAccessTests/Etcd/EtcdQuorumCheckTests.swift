@@ -74,7 +74,7 @@ struct EtcdQuorumCheckTests {
         #expect(obstacle(.none) == "etcd is not responding on cp-c")
         #expect(obstacle(.down("nothing answers")) == "etcd is not responding on cp-c: nothing answers")
         #expect(obstacle(answer("c", leader: "")) == "etcd on cp-c has no leader")
-        #expect(obstacle(answer("c", leader: "c")) == "etcd on cp-c and cp-b report different leaders")
+        #expect(obstacle(answer("c", leader: "c")) == "the etcd members on cp-c and cp-b report different leaders")
         #expect(obstacle(answer("c", learner: true)) == "etcd member cp-c is still a learner")
         let alarm = EtcdStatusReport.Alarm(member: "c", name: "NOSPACE")
         #expect(obstacle(answer("c", alarms: [alarm])) == "etcd on cp-c has raised the NOSPACE alarm")

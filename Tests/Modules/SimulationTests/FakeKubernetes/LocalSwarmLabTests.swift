@@ -6,7 +6,7 @@ import Testing
 
 struct LocalSwarmLabTests {
     @Test func `the lab reports missing root rights, and which programs to install`() {
-        #expect(LocalSwarmCluster.reasonCannotRun(user: 1000, path: [])?.contains("require root") == true)
+        #expect(LocalSwarmCluster.reasonCannotRun(user: 1000, path: [])?.contains("requires root") == true)
         let missing = LocalSwarmCluster.reasonCannotRun(user: 0, path: ["/nowhere"])
         #expect(missing?.contains("this host is missing dockerd, docker, iptables") == true)
         #expect(missing?.contains("install docker.io, iptables") == true)

@@ -37,7 +37,7 @@ struct SimulatedClusterTests {
         let pod = try #require(simulated.pod("web-0"))
         let workload = simulated.input.workload[pod]
         simulated.changeBudgetRule(workload, to: .maxUnavailable(.count(0)))
-        #expect(simulated.evict(uid: "web-0") == .blockedByBudget(message: "its budget is spent"))
+        #expect(simulated.evict(uid: "web-0") == .blockedByBudget(message: "the disruption budget is exhausted"))
         let budget = simulated.snapshot.budgets.first { $0.id.name == "web" }
         #expect(budget?.rule == .maxUnavailable(.count(0)) && budget?.status?.disruptionsAllowed == 0)
         simulated.changeBudgetRule(workload, to: .maxUnavailable(.count(1)))
@@ -49,7 +49,7 @@ struct SimulatedClusterTests {
             ShopCluster.cluster(under: .minAvailable(.count(5)), apps: ["web", "db"])
         )
         let answers = [simulated.evict(uid: "web-0"), simulated.evict(uid: "db-0")]
-        #expect(answers == [.admitted, .blockedByBudget(message: "its budget is spent")])
+        #expect(answers == [.admitted, .blockedByBudget(message: "the disruption budget is exhausted")])
         _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
         #expect(simulated.evict(uid: "db-0") == .admitted)
     }
@@ -67,7 +67,10 @@ struct SimulatedClusterTests {
         // `web-1` and `tool-0` are on node-3, and `web-0` is on node-1.
         let answers = [simulated.evict(uid: "web-1"), simulated.evict(uid: "tool-0")]
         let other = simulated.evict(uid: "web-0")
-        #expect(answers == [.admitted, .admitted] && other == .blockedByBudget(message: "its budget is spent"))
+        #expect(
+            answers == [.admitted, .admitted]
+                && other == .blockedByBudget(message: "the disruption budget is exhausted")
+        )
         _ = simulated.advance(to: SimulatedCluster.start + .seconds(3600))
         #expect(simulated.evict(uid: "web-0") == .admitted)
     }
@@ -75,7 +78,7 @@ struct SimulatedClusterTests {
     @Test func `deleting a pod bypasses its PDB`() {
         var simulated = Self.simulatedCluster(ShopCluster.cluster(under: .maxUnavailable(.count(0)), apps: ["db"]))
         let answers = [simulated.evict(uid: "db-0"), simulated.delete(uid: "db-0"), simulated.delete(uid: "nobody")]
-        #expect(answers == [.blockedByBudget(message: "its budget is spent"), .admitted, .gone])
+        #expect(answers == [.blockedByBudget(message: "the disruption budget is exhausted"), .admitted, .gone])
     }
 
     @Test func `a pod whose volume is in one zone starts nowhere else`() {

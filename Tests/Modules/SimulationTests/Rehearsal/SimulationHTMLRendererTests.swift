@@ -22,8 +22,8 @@ struct SimulationHTMLRendererTests {
             badUpdate: await rehearsal.simulateBadUpdate(runs: 2)
         )
         let time: LocalizableMessage =
-            "Time: \("30 s to 3 min") per round of evictions, \("2 min") per node for the playbook, "
-            + "\("10 s") for workloads to recover after a wave\("")."
+            "Estimated times: \("30 s to 3 min") per round of evictions, \("2 min") per node for the playbook, "
+            + "and \("10 s") for workloads to recover after a wave\("")."
         let textRenderer = SimulationTextRenderer(
             report,
             planPath: "a<b>.json",

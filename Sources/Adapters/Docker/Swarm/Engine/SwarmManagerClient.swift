@@ -77,7 +77,7 @@ actor SwarmManagerClient: SwarmAPI {
         } catch {
             try Task.checkCancellation()
             await drop(index)
-            return .failure(error as? ClusterAPIError ?? .unreachable("\(name): its engine is unreachable"))
+            return .failure(error as? ClusterAPIError ?? .unreachable("the Docker engine on \(name) is unreachable"))
         }
     }
 

@@ -41,15 +41,15 @@ struct SwarmHealthChecks {
                 "managers",
                 .warning,
                 "",
-                "the swarm has only \(managers.count.counted("manager")), so it cannot be changed while a manager is down",
-                fix: "run three managers: `docker node promote HOST`"
+                "the swarm has only \(managers.count.counted("manager")), so losing a manager would make the swarm unmanageable",
+                fix: "run three managers for high availability: `docker node promote HOST`"
             )
         } else if managers.count.isMultiple(of: 2) {
             add(
                 "managers",
                 .note,
                 "",
-                "\(managers.count) managers tolerate no more failures than \(managers.count - 1)",
+                "\(managers.count) managers provide no more fault tolerance than \(managers.count - 1)",
                 fix: "promote another host to manager, or demote a manager"
             )
         }
@@ -59,9 +59,9 @@ struct SwarmHealthChecks {
                 "managers",
                 .broken,
                 unavailable.joined(separator: ", "),
-                "of \(managers.count) managers, \(unavailable.count) are down; if one more fails, the swarm cannot be changed",
+                "the swarm has \(managers.count) managers, with \(unavailable.count) down, so it cannot tolerate another manager failure",
                 fix:
-                    "bring them back, or replace them: `evenkeel plan replace \(unavailable[0]) --with HOST --delete-node`"
+                    "restore the unavailable managers, or replace them: `evenkeel plan replace \(unavailable[0]) --with HOST --delete-node`"
             )
         }
         if state.hasAutolock {
@@ -70,7 +70,7 @@ struct SwarmHealthChecks {
                 .note,
                 "",
                 "autolock is on, so each manager must be unlocked after a reboot",
-                fix: "have the key ready for `docker swarm unlock`"
+                fix: "have the unlock key ready for `docker swarm unlock`"
             )
         }
     }
@@ -81,7 +81,9 @@ struct SwarmHealthChecks {
                 "closed-host",
                 .note,
                 name(host),
-                "accepts no tasks, because its availability is set to \(host.availability.rawValue)",
+                """
+                the host accepts no tasks because its availability is set to \u{201C}\(host.availability.rawValue)\u{201D}
+                """,
                 fix: "activate the host when it is ready: `docker node update --availability active \(host.hostName)`"
             )
         }
@@ -92,7 +94,7 @@ struct SwarmHealthChecks {
                 .note,
                 "",
                 "the hosts run \(versions.count) different engine versions: \(versions.joined(separator: ", "))",
-                fix: "upgrade the hosts to the same version: `playbooks/docker-upgrade.yaml` does this host by host"
+                fix: "upgrade all hosts to the same version, for example with `playbooks/docker-upgrade.yaml`"
             )
         }
     }
@@ -103,7 +105,7 @@ struct SwarmHealthChecks {
                 "update",
                 service.updateState.hasSuffix("paused") ? .broken : .note,
                 service.name,
-                "\(update.words), so the service's tasks cannot move off a host until that completes",
+                "\(update.words), and the service's tasks cannot move off a host until it completes",
                 fix: update.fix
             )
         }
@@ -116,8 +118,11 @@ struct SwarmHealthChecks {
                 "crowded-service",
                 .warning,
                 service.name,
-                "all \(tasks.count) of its tasks are on \(state.hosts.name(of: only) ?? only), so the service goes down if that host fails",
-                fix: "spread the tasks: `docker service update --force \(service.name)` restarts them one at a time"
+                "all \(tasks.count) tasks run on \(state.hosts.name(of: only) ?? only), so the service goes down if that host fails",
+                fix: """
+                    rebalance the tasks with `docker service update --force \(service.name)`, which restarts them one \
+                    at a time
+                    """
             )
         }
     }
@@ -134,7 +139,7 @@ struct SwarmHealthChecks {
             service.name,
             "\(running) of \(replicas) tasks are healthy\(errorText)",
             fix: hasUnreplacedTasks
-                ? "the restart policy no longer retries the failed tasks: restart them with `docker service update --force \(service.name)`"
+                ? "run `docker service update --force \(service.name)` to restart the failed tasks, which Swarm no longer retries"
                 : "check `docker service ps --no-trunc \(service.name)`"
         )
     }
@@ -152,10 +157,10 @@ struct SwarmHealthChecks {
         for name in state.services.filter({ TemporarySwarmServiceDrainEdits.isApplied(on: $0.spec) }).map(\.name)
             .sorted()
         {
-            fixes.append((name, "\(advice); after a manual drain, the next run reverts the changes"))
+            fixes.append((name, "\(advice); if a manual drain left these changes, the next run reverts them"))
         }
         for (subject, fix) in fixes {
-            let message = "has leftover changes from an earlier Evenkeel run or drain"
+            let message = "temporary changes from an earlier Evenkeel run or drain were not reverted"
             add("left-behind", .warning, subject, message, fix: fix)
         }
     }

@@ -55,10 +55,14 @@ struct SwarmService: Hashable, Sendable {
         let isRollback = updateState.hasPrefix("rollback")
         let end =
             isPaused
-            ? "resolve the cause of the pause, then run `docker service update \(name)`" : "wait for it to finish"
+            ? """
+            find out why it paused with `docker service ps`, correct the problem, then resume with `docker \
+            service update \(name)`
+            """
+            : "wait for it to finish"
         return (
             "\(isRollback ? "a rollback" : "an update") of \(name) \(isPaused ? "is paused" : "is in progress")",
-            isRollback ? end : "\(end), or roll it back with `docker service rollback \(name)`"
+            isRollback ? end : "\(end), or roll the service back with `docker service rollback \(name)`"
         )
     }
 

@@ -14,8 +14,8 @@ extension PlatformSpecificTerminology {
         terms.server = "manager"
         terms.scratch = "anonymous volumes"
         terms.requests = "its service's reservations"
-        terms.daemonPodText = "its service runs on every host and stops last"
-        terms.excludedNodesText = "excluded by its service's constraints or plugins"
+        terms.daemonPodText = "global service; it runs on every host and is stopped last"
+        terms.excludedNodesText = "excluded by the service's constraints or required plugins"
         terms.nodeAffinityFix =
             "change the service's constraints, install the required plugins on another host, or add a matching host"
         terms.antiAffinityFix = ""

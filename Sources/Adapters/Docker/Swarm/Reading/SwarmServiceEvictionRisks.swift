@@ -8,21 +8,24 @@ struct SwarmServiceEvictionRisks {
         if service.mode == .job, !service.alwaysReplacesStoppedTasks {
             add(
                 "\(service.name) is a job that Swarm does not restart once it is stopped",
-                "let the drain wait for the job to finish: --jobs wait:30m"
+                "add --jobs wait:30m so that the drain waits for the job to finish"
             )
         }
         guard case .replicated(let replicas) = service.mode else { return }
         // Never move tasks during an unfinished update by a user or another tool. The move would continue that update,
         // and replace working tasks with possibly broken ones.
         if let update = service.blockingUpdate {
-            let why: LocalizableMessage = "\(update.words), and any change to the service would continue that rollout"
+            let why: LocalizableMessage = "\(update.words), and moving a task would resume that rollout"
             risks.append(.immovable(why: why, fix: LocalizableMessage(update.fix)))
         }
         let eligibleNodes = nodes.filter { node in affinity.isEmpty || affinity.contains { $0.matches(node) } }
         guard TaskMoveStrategy(of: service) == .stay || eligibleNodes.count <= 1 else { return }
         if !service.alwaysReplacesStoppedTasks {
             add(
-                "\(service.name) stays on its host, and its restart policy may not restart it afterward",
+                """
+                the restart policy of \(service.name) may prevent it from starting again after it is stopped in place \
+                for the maintenance
+                """,
                 "set the service's restart condition to `any`, with unlimited attempts"
             )
         }
@@ -30,10 +33,13 @@ struct SwarmServiceEvictionRisks {
             let data = service.mounts.first(where: \.mayLeaveDataBehind)?.source
             add(
                 data.map {
-                    "\(service.name) keeps data in \($0) on its host, so it would start without that data on another host"
+                    "\(service.name) stores data in \($0) on its current host, and a replacement on another host would start without that data"
                 }
-                    ?? "\(service.name) should stay on its host, but has several tasks, so Swarm starts one elsewhere",
-                "label the service \(TaskMoveStrategy.label)=start-first if that is acceptable, or create one service per host"
+                    ?? """
+                    \(service.name) is configured to stay on its host but has several tasks, so Swarm would start a \
+                    replacement elsewhere
+                    """,
+                "to allow the move anyway, label the service \(TaskMoveStrategy.label)=start-first; otherwise create one service per host"
             )
         }
     }

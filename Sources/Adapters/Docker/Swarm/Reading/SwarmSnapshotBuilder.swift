@@ -40,7 +40,7 @@ struct SwarmSnapshotBuilder {
         )
         // Treat the managers as the control plane: they store the swarm's state, and need a quorum.
         cluster.apiHosts = Set(state.nodes.filter(\.isManager).compactMap { hosts.name(of: $0.id) })
-        cluster.datastore = "the managers' quorum"
+        cluster.datastore = "Swarm Raft"
         cluster.wording = .swarm
         return cluster
     }
@@ -71,7 +71,10 @@ struct SwarmSnapshotBuilder {
         node.containerRuntime = "docker://\(host.engineVersion)"
         if !node.ready, host.isManager, state.hasAutolock {
             node.notReadyMessage =
-                "autolock is on, so a restarted manager is locked: run `docker swarm unlock` on that manager"
+                """
+                the manager is probably locked after a restart because autolock is on; run `docker swarm unlock` on \
+                that host
+                """
         }
         return node
     }

@@ -10,7 +10,7 @@ struct SwarmWarnings {
                 .remark(
                     "autolock is on, so a rebooted manager counts as down until it is unlocked",
                     fix:
-                        "have the key ready and run `docker swarm unlock` on each manager, or turn autolock off for the maintenance",
+                        "be ready to run `docker swarm unlock` on each manager after it reboots, or turn off autolock during the maintenance",
                     isWarning: true
                 )
             )
@@ -38,10 +38,10 @@ struct SwarmWarnings {
         let isUnsure = unchecked.contains { $0.hasHealthCheck == nil && state.images[$0.image] == nil }
         notes.append(
             .remark(
-                "\(names) \(unchecked.count == 1 ? "has" : "have") no health "
-                    + "check\(isUnsure ? ", unless the image has one" : ""): requests may fail while a task moves, because the old task stops before the new one is ready",
+                "\(names) \(unchecked.count == 1 ? "has" : "have") no health check\(isUnsure ? " in the service spec" : ""), "
+                    + "so a move stops the old task before the new one is ready, and requests may fail",
                 fix:
-                    "give each service a health check: `docker service update --health-cmd COMMAND \(unchecked[0].name)`",
+                    "unless the image defines one, add a health check to each service: `docker service update --health-cmd COMMAND \(unchecked[0].name)`",
                 isWarning: true
             )
         )
@@ -51,8 +51,8 @@ struct SwarmWarnings {
         guard let names = Self.list(services) else { return }
         notes.append(
             .remark(
-                "the anonymous volumes of \(names) were not checked, because the manager does not have the image; "
-                    + "data in such volumes is lost when a task moves",
+                "could not check whether anonymous volumes are used by \(names), because the image is not on the "
+                    + "manager; data in anonymous volumes is lost when a task moves",
                 fix: "on the manager, run `docker pull \(services[0].image)`, and plan again",
                 isWarning: true
             )
@@ -66,11 +66,11 @@ struct SwarmWarnings {
         guard let names = Self.list(services) else { return }
         notes.append(
             .remark(
-                "after tasks move, `docker service rollback` has no effect on \(names), because Docker keeps only the "
-                    + "last update and a move counts as an update",
+                "`docker service rollback` will not work for \(names) after the drain, because moving a task counts "
+                    + "as an update and Docker keeps only the previous spec",
                 fix:
-                    "to roll back later, redeploy the earlier version; until the move, `docker service inspect "
-                    + "\(services[0].name)` shows it as PreviousSpec",
+                    "before the drain, save the PreviousSpec shown by `docker service inspect \(services[0].name)`; "
+                    + "to roll back later, redeploy that spec",
                 isWarning: true
             )
         )
@@ -96,7 +96,7 @@ struct SwarmWarnings {
         notes.append(
             .remark(
                 "the label \(label)=\(value) on \(service.name) is invalid and has no effect",
-                fix: "on \(service.name), set it to \(known)",
+                fix: "on \(service.name), set the label to \(known)",
                 isWarning: true
             )
         )

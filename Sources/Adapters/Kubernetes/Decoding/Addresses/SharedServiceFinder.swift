@@ -28,6 +28,7 @@ struct SharedServiceFinder {
         var found = SharedServices(finder.services)
         found.dataKeepers = daemons.dataKeepers(of: storage)
         found.entryPoints = daemons.entryPoints
+        found.hasNodePorts = addresses.services.values.contains { !$0.nodePorts.isEmpty && !$0.keepsTrafficLocal }
         cluster.sharedServices = found
         cluster.dependentsByAddress.merge(finder.dependentsByAddress) { $0.union($1) }
     }

@@ -52,7 +52,7 @@ extension Node {
         if head.isTerminating, externalMaintenance?.isCertain != true {
             externalMaintenance = NodeMaintenanceByOthers(
                 by: "somebody",
-                marker: "its Node object is being deleted",
+                marker: "deletion of the Node object was requested",
                 state: .deleting
             )
         }

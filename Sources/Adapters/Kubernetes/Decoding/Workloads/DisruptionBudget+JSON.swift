@@ -39,7 +39,7 @@ extension DisruptionBudget {
     private static func amount(_ cursor: inout JSONCursor) throws -> CountOrPercent? {
         guard let text = try cursor.scalar() else { return nil }
         guard let amount = CountOrPercent(text) else {
-            throw cursor.error("\(text) is neither a number nor a percentage")
+            throw cursor.error("\u{201C}\(text)\u{201D} is neither a number nor a percentage")
         }
         if case .count(let count) = amount, count > Int32.max {
             throw cursor.error("\(count) is not between 0 and \(Int32.max)")

@@ -37,12 +37,14 @@ struct JobFailureRules: Hashable {
         let rules = matchingRules(template).compactMap(\.self)
         if let rule = rules.first(where: { $0.action == .failJob }) {
             return Self.jobFailureRisk(
-                "its whole Job would fail, because the podFailurePolicy specifies FailJob for \(rule.reason)"
+                """
+                an eviction would fail its whole Job. The podFailurePolicy specifies FailJob for \(rule.reason)
+                """
             )
         }
         if let rule = rules.first(where: { $0.action == .failIndex }) {
             return Self.jobFailureRisk(
-                "\(indexFailureMessage), because the podFailurePolicy specifies FailIndex for \(rule.reason)"
+                "\(indexFailureMessage). The podFailurePolicy specifies FailIndex for \(rule.reason)"
             )
         }
         return nil
@@ -53,15 +55,17 @@ struct JobFailureRules: Hashable {
     func indexFailureLimit(_ template: PodTemplate?) -> JobPerIndexFailureLimit? {
         guard let backoffLimitPerIndex, !isFinished, countsEvictionAsFailure(template) else { return nil }
         let why: LocalizableMessage =
-            "\(indexFailureMessage), because the index has no retries left (backoffLimitPerIndex \(backoffLimitPerIndex)) and an eviction counts as a failure"
+            "\(indexFailureMessage). Evictions count as failures, and the index has no retries left (backoffLimitPerIndex is \(backoffLimitPerIndex))"
         return JobPerIndexFailureLimit(failures: backoffLimitPerIndex, risk: Self.jobFailureRisk(why))
     }
 
     private var indexFailureMessage: LocalizableMessage {
         guard let maxFailedIndexes, failedIndexes >= maxFailedIndexes else {
-            return "its Job index would fail permanently"
+            return "an eviction would permanently fail its Job index"
         }
-        return "its index and the whole Job (maxFailedIndexes \(maxFailedIndexes)) would fail permanently"
+        return """
+            an eviction would fail its Job index and, with maxFailedIndexes set to \(maxFailedIndexes), the whole Job
+            """
     }
 
     /// Warns that an eviction would fail the Job. The advice is for future Jobs, because `podFailurePolicy` is
@@ -70,7 +74,10 @@ struct JobFailureRules: Hashable {
         .forbidden(
             why: why,
             fix:
-                "use --jobs wait:DURATION; in future Jobs, make the first podFailurePolicy rule ignore DisruptionTarget"
+                """
+                use --jobs wait:DURATION to let the Job finish; in future Jobs, make the first podFailurePolicy rule \
+                ignore DisruptionTarget
+                """
         )
     }
 

@@ -46,7 +46,10 @@ extension DisruptionBudget.ManagingOperator {
         }
         return Self(
             name: "Strimzi",
-            actionText: "restarts the pod elsewhere on eviction, if its Drain Cleaner is running"
+            actionText: """
+                restarts the pod on another node when an eviction is requested, provided that the Strimzi Drain \
+                Cleaner is running
+                """
         )
     }
 }
@@ -65,7 +68,7 @@ extension DisruptionBudget.ManagingOperator {
             else { continue }
             return Self(
                 name: name,
-                actionText: "switches over to another instance once the node is cordoned",
+                actionText: "switches over once the node is cordoned, but only if the database has a second instance",
                 // Select the database instances: the pods with both the cluster label and a role label. Pods of the
                 // connection pooler have the cluster label too, but no role label.
                 failoverPeers: LabelSelector(matchLabels: ["\(domain)/cluster": cluster], having: role),
@@ -86,14 +89,14 @@ extension DisruptionBudget.ManagingOperator {
                 name: name,
                 actionText:
                     "blocks eviction of pods labeled critical-operation, such as during a database upgrade",
-                condition: "that label is removed from the pods"
+                condition: "the critical-operation label is removed from the pods"
             )
         }
         let others = selector.matchLabels.filter { $0.key != role }
         guard selector.value(of: role) == "master", !others.isEmpty else { return nil }
         return Self(
             name: name,
-            actionText: "switches over to another instance once the node is cordoned",
+            actionText: "switches over once the node is cordoned, but only if the database has a second instance",
             failoverPeers: LabelSelector(matchLabels: others, having: role),
             fix: "set numberOfInstances to 2 in the database's postgresql object"
         )
@@ -106,7 +109,7 @@ extension DisruptionBudget.ManagingOperator {
         if app == "rook-ceph-mon" {
             return Self(
                 name: "Rook",
-                actionText: "allows evicting a Ceph monitor while the others are in quorum",
+                actionText: "allows a Ceph monitor to be evicted only while the other monitors are in quorum",
                 condition: "all Ceph monitors are in quorum",
                 guardsQuorum: true
             )
@@ -115,7 +118,7 @@ extension DisruptionBudget.ManagingOperator {
         guard app == "rook-ceph-osd" || isOfFailureDomain else { return nil }
         return Self(
             name: "Rook",
-            actionText: "allows evicting one node's pods together, and the next node's once Ceph has recovered",
+            actionText: "allows evictions on one node at a time, and waits for Ceph to recover between nodes",
             requiredHealthyPods: LabelSelector(matchLabels: ["app": "rook-ceph-osd"]),
             releasesWholeNodes: true
         )
@@ -127,7 +130,7 @@ extension DisruptionBudget.ManagingOperator {
         guard selector.value(of: "operator.libopenstorage.org/node-name") != nil else { return nil }
         return Self(
             name: "Portworx",
-            actionText: "lifts the PDB once the node is cordoned and the other storage nodes can do without that node"
+            actionText: "lifts the PDB once the node is cordoned and the storage cluster can tolerate losing that node"
         )
     }
 
@@ -141,7 +144,10 @@ extension DisruptionBudget.ManagingOperator {
         else { return nil }
         return Self(
             name: "ECK",
-            actionText: "allows one eviction at a time while Elasticsearch is green and no role has only one node",
+            actionText: """
+                allows one eviction at a time, provided that Elasticsearch is green and every role has more than one \
+                node
+                """,
             condition: "Elasticsearch is green"
         )
     }

@@ -32,9 +32,9 @@ struct PodFailurePolicyRule: Hashable {
 
     /// A text for messages. It names the pod condition or exit code that makes this rule match an eviction.
     var reason: String {
-        guard let onExitCodes else { return "DisruptionTarget, which every eviction sets" }
+        guard let onExitCodes else { return "DisruptionTarget, a condition that every eviction sets" }
         let code = Self.evictionExitCodes.first { onExitCodes.values.contains($0) != onExitCodes.areExcluded } ?? 0
-        return "exit code \(code), which evicted containers exit with"
+        return "exit code \(code), which an evicted container can return"
     }
 }
 

@@ -93,7 +93,9 @@ extension PreUpgradeClusterFacts {
         other.addressSettings = addressSettings.mapValues { Set($0.map { $0.renamed(aliases) }) }
         other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
         // Replace the error messages with a fixed text, because they contain the real names of the server and the user.
-        other.failedQueries = failedQueries.mapValues { _ in "it could not be read when the snapshot was taken" }
+        other.failedQueries = failedQueries.mapValues { _ in
+            "the API request for this check failed when the snapshot was taken"
+        }
         return other
     }
 }

@@ -92,8 +92,8 @@
       return [name, make('td', ready, isDown || isBelow ? 'bad' : ''), make('td', one.keep == null ? '–' : String(one.keep))];
     }));
     const rest = all.length - Math.min(broken.length, mostWorkloads);
-    show('whole', all.length === 0 ? '' : broken.length === 0 ? word('All … workloads are complete.', all.length)
-      : broken.length > mostWorkloads ? word('and … more', rest) : word('All other workloads are complete (…).', rest));
+    show('whole', all.length === 0 ? '' : broken.length === 0 ? word('All … workloads are healthy.', all.length)
+      : broken.length > mostWorkloads ? word('and … more', rest) : word('All other workloads are healthy (…).', rest));
   };
 
   const drawNext = () => {
@@ -103,7 +103,7 @@
     }
     const coming = [...waves].sort((one, other) => one[0] - other[0]).slice(0, 3);
     get('waves').replaceChildren(...(coming.length ? coming : [[0, []]]).map(([number, names]) => {
-      if (!number) return make('li', word('No wave is left.'));
+      if (!number) return make('li', word('No waves remain.'));
       const rest = names.length > 12 ? `, ${word('and … more', names.length - 12)}` : '';
       const item = make('li', `${word('Wave …', number)}: `);
       const list = make('span', names.slice(0, 12).join(', '));
@@ -176,8 +176,8 @@
     }));
   };
 
-  const links = {lost: 'No connection to Evenkeel. This page shows the last known state, and tries again.',
-    over: 'The run has stopped. Open the page again with: evenkeel board'};
+  const links = {lost: 'Connection to Evenkeel lost. Showing the last known state while reconnecting.',
+    over: 'The run has stopped. To reopen this dashboard, run: evenkeel board'};
   const drawLink = () => { show('link', link && word(links[link])); get('link').hidden = !link; };
   const drawAll = () => {
     drawWords();

@@ -25,12 +25,16 @@ struct ChangeRequestCommands {
             return "This plan cannot run yet: plan again with --playbook \(notes.suggestedPlaybook ?? "FILE")."
         }
         if let server = plan.missingControlPlaneNode {
-            return "This plan cannot run yet: it needs the whole control plane, and \(server) is skipped."
+            return "This plan cannot run yet: it must include the whole control plane, but \(server) is skipped."
         }
         if plan.anonymizedAt != nil {
-            return "This plan has anonymized names: restore them at the site with evenkeel verify --names."
+            return """
+                The names in this plan are anonymized. Before running it, restore the real names at the cluster's \
+                site with evenkeel verify --names.
+                """
         }
-        return file == nil && planArguments == nil ? "This plan is not saved: plan again with --save plan.json." : nil
+        return file == nil && planArguments == nil
+            ? "This plan has not been saved, so it cannot run yet. Create it again with --save plan.json." : nil
     }
 
     var steps: [Step] {
@@ -44,13 +48,13 @@ struct ChangeRequestCommands {
         if file == nil, let planArguments { add("Save the plan", planArguments + ["--save", path]) }
         add("Verify that the plan is still valid", ["verify", path] + clusterOptions)
         add(
-            poweredOff.isEmpty ? "Start" : "Start, if the machine is powered off",
+            poweredOff.isEmpty ? "Start" : "Start the run (only if the machine is powered off)",
             ["run", path] + options + poweredOff
         )
         add("Show the status", ["status"] + location)
         add("Stop safely; nodes in maintenance finish first", ["pause"] + location)
         add("Continue", ["resume"] + options)
-        add("Abort; nodes return to service where that is safe", ["abort"] + options)
+        add("Abort the run, and return nodes to service if it is safe to do so", ["abort"] + options)
         add("Report the downtime", ["report"] + location + option("--config") + page, then: " > report.html")
         return steps
     }

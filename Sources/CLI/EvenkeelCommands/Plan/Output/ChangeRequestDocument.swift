@@ -61,7 +61,7 @@ struct ChangeRequestDocument {
         let (purpose, count) = (language.text(plan.request.title), plan.nodes.count)
         let work =
             plan.request.machines.isEmpty
-            ? language.text(count == 1 ? "\(purpose) of 1 node" : "\(purpose) of \(count) nodes")
+            ? language.text(count == 1 ? "\(purpose) (1 node)" : "\(purpose) (\(count) nodes)")
             : "\(purpose): \(language.text(plan.nodeAndMachineCount))"
         return notes.cluster.map { "\($0): \(work)" } ?? work
     }
@@ -74,7 +74,7 @@ struct ChangeRequestDocument {
         let outages = paragraphs.filter(\.isNoticed).map(\.lines)
         var blocks =
             verdict + (plan.hasWork ? [heading("The change"), block(facts.change)] : []) + [heading("Impact")]
-        blocks.append(outages.isEmpty ? text("No workload is affected, as far as the plan can tell.") : .list(outages))
+        blocks.append(outages.isEmpty ? text("The plan predicts no impact on any workload.") : .list(outages))
         blocks += section("Blocked nodes", DrainObstacleRenderer(plan.findings, terms).causes.map(lines))
         blocks += section(
             "Other warnings",
@@ -104,7 +104,8 @@ struct ChangeRequestDocument {
         return
             (updates.isEmpty
             ? [] : [heading("Updates"), table(["Name", "Before", "After", "Nodes", "Reboot"], updates)])
-            + (kinds.isEmpty ? [] : [heading("Kinds of workers"), table(["Kind", "Nodes", "Run alone"], kinds)])
+            + (kinds.isEmpty
+                ? [] : [heading("Worker node types"), table(["Kind", "Nodes", "Tested one at a time"], kinds)])
     }
 
     // MARK: Findings
@@ -187,7 +188,7 @@ struct ChangeRequestDocument {
             return [
                 heading("Execution"),
                 text(
-                    "The site's agent executes the signed order. It replans when its window opens, so the waves may differ."
+                    "The site's agent executes the signed order. The agent plans again when the maintenance window opens, so the waves may differ."
                 ),
             ]
         }
@@ -195,7 +196,7 @@ struct ChangeRequestDocument {
         let rows = commands.steps.map { [ReportText.text(language.text($0.name)), .code($0.command)] }
         return [
             heading("Execution"), table(["Step", "Command"], cells: rows),
-            text("Start with --ticket and --approved-by to record this approval with the run."),
+            text("To record this approval with the run, add --ticket and --approved-by to the start command."),
         ]
     }
 

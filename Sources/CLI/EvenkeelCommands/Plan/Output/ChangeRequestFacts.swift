@@ -39,12 +39,12 @@ struct ChangeRequestFacts {
             let path = (plan.versions.filter { $0 != target } + [target]).map(\.description).joined(separator: " → ")
             return [
                 present.map { "Kubernetes \($0) → \(path)." }
-                    ?? "Kubernetes \(path). The plan does not record the current version."
+                    ?? "The target is Kubernetes \(path). The plan does not record the current version."
             ]
         }
         let sentences: [LocalizableMessage?] = [
-            notes.terms == nil ? present.map { "Current Kubernetes: \($0)." } : nil,
-            notes.presentVersions.flatMap { list($0.kernels) }.map { "Current kernel: \($0)." },
+            notes.terms == nil ? present.map { "The nodes currently run Kubernetes \($0)." } : nil,
+            notes.presentVersions.flatMap { list($0.kernels) }.map { "The current kernel is \($0)." },
             changes.summary ?? (plan.request.returnsNodes ? "The playbook determines the new versions." : nil),
         ]
         return sentences.compactMap(\.self)
@@ -59,16 +59,16 @@ struct ChangeRequestFacts {
         }
         let none: LocalizableMessage =
             notes.windows == nil
-            ? "No maintenance window is set: work begins when the run is started."
+            ? "No maintenance window is set: work begins as soon as the run is started."
             : "No maintenance window is long enough for this work."
-        let start = list(spans).map { "Maintenance windows (\(notes.timeZone ?? "UTC")): \($0)." } ?? none
+        let start = list(spans).map { "Windows needed for this work (\(notes.timeZone ?? "UTC")): \($0)." } ?? none
         let freezes = (notes.freezes ?? []).map {
             "Freeze from \(minute($0.start)) to \(minute($0.end)): \($0.reason)." as LocalizableMessage
         }
         let weekday = #/\b(?:mon|tue|wed|thu|fri|sat|sun)\b/#
         let windows = (notes.windowSettings ?? []).map { $0.replacing(weekday) { $0.output.capitalized } }
         let rules: [LocalizableMessage] =
-            list(windows).map { ["The config allows these times: \($0)."] } ?? []
+            list(windows).map { ["Configured maintenance windows: \($0)."] } ?? []
         return rules + freezes + [start] + (plan.estimate.map { ["Expected duration: \($0.text)."] } ?? [])
     }
 
@@ -77,19 +77,24 @@ struct ChangeRequestFacts {
         guard let soak = plan.policy.canary?.soak,
             let nodes = list(plan.waves.filter(\.isCanary).flatMap(\.nodes).withoutRepeats)
         else {
-            return ["No canary is set. The first worker runs alone, and the others wait until it is back."]
+            return [
+                """
+                None, so there is no observation period. One worker still goes first, and the others start once it is \
+                back in service.
+                """
+            ]
         }
         let (earlier, time) = (
             plan.waves.prefix { !$0.isCanary }.flatMap(\.nodes).withoutRepeats, DurationFormatter.text(soak)
         )
         guard let before = list(earlier) else {
-            return ["\(nodes): maintained first, then observed for \(time) before the others start."]
+            return ["The canary (\(nodes)) goes first and is observed for \(time) before the other nodes start."]
         }
         return [
             Set(earlier).isSubset(of: notes.controlPlane ?? [])
-                ? "The canary does not protect the control plane, which goes first: \(before)."
-                : "The canary does not protect these nodes, which go first: \(before).",
-            "\(nodes): maintained next, then observed for \(time) before the other workers start.",
+                ? "These control-plane nodes are maintained before the canary has tested the change: \(before)."
+                : "These nodes are maintained before the canary has tested the change: \(before).",
+            "The canary (\(nodes)) goes next and is observed for \(time) before the other workers start.",
         ]
     }
 
@@ -102,12 +107,14 @@ struct ChangeRequestFacts {
         if notes.wereWavesEdited(in: plan) { missing.insert(cluster, at: 0) } else { made.append(cluster) }
         let unanswered = list(plan.findings.filter { $0.rule == .machineUnknown }.compactMap(\.node).withoutRepeats)
         if notes.machinesChecked == true, plan.playbook != nil {
-            made.append("the playbook's machine checks")
+            made.append("the machines (using the playbook's preflight checks)")
         } else if plan.request.returnsNodes {
-            missing.append("the machines, which the run checks before the first node leaves service")
+            missing.append("the state of the machines, which is checked when the run starts")
         }
-        if let unanswered { missing.append("some checks on \(unanswered)") }
-        if let files = notes.requiredFiles { made.append("whether the site has the files and images (\(files.count))") }
+        if let unanswered { missing.append("\(unanswered) (some checks could not run)") }
+        if let files = notes.requiredFiles {
+            made.append("whether the site has the required files and images (\(files.count) in total)")
+        }
         missing += plan.findings.filter { [.notChecked, .missingKind].contains($0.rule) }.map(\.problem).withoutRepeats
         missing.append("whether applications respond correctly afterward")
         return [
@@ -164,26 +171,32 @@ struct ChangeRequestFacts {
 
     var wayBack: [Fact] {
         let undoable = stepsByRole.flatMap { playbook?.steps(for: $0.role) ?? [] }.filter { $0.undo != nil }
-        var can: [LocalizableMessage] = ["An abort returns nodes to service if their steps have not started."]
+        var can: [LocalizableMessage] = ["Aborting the run uncordons any node on which no step has started."]
         var cannot: [LocalizableMessage] = []
         if !undoable.isEmpty {
-            can.append("On an unfinished node, these steps can be rolled back: \(names(of: undoable)).")
+            can.append("On a partly maintained node, these steps can be rolled back: \(names(of: undoable)).")
         }
         if !changes.irreversible.isEmpty {
             cannot.append(
-                "Updates on any node that gets one of these: \(changes.irreversible.joined(separator: ", "))."
+                """
+                Updates cannot be rolled back on a node that receives any of these packages: \
+                \(changes.irreversible.joined(separator: ", ")).
+                """
             )
         }
         if plan.request.trialPhase?.kind == .trial {
-            can.append("This is a trial: evenkeel run --rollback restores the old version.")
+            can.append("The upgrade is a trial, so you can restore the old version with evenkeel run --rollback.")
         } else if plan.request.targetVersion != nil {
             cannot.append(
-                "The upgrade: Kubernetes does not support downgrades. Only restoring a backup brings the old version back."
+                """
+                The upgrade cannot be undone, because Kubernetes does not support downgrades. The only way back is to \
+                restore a backup.
+                """
             )
         }
         if plan.request.returnsNodes {
             cannot.append(
-                "An abort does not change completed nodes. A partly completed node may stay out of service until it is fixed manually."
+                "Aborting does not roll back completed nodes. A partially completed node may stay cordoned until it is fixed manually."
             )
         } else {
             cannot.append("The node is permanently removed from service. Data stored only on it is not moved.")
@@ -191,7 +204,12 @@ struct ChangeRequestFacts {
         return [
             (
                 "To stop",
-                ["evenkeel pause stops the run at any time. Nodes in maintenance finish, and no new node starts."]
+                [
+                    """
+                    Run evenkeel pause at any time. Maintenance already in progress is completed, but does not begin \
+                    on any other node.
+                    """
+                ]
             ),
             ("Can be undone", can), ("Cannot be undone", cannot),
         ]

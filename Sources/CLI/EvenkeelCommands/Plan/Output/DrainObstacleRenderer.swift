@@ -89,7 +89,7 @@ struct DrainObstacleRenderer {
         let nodes = cause.freed.isEmpty ? cause.blocked.sorted() : cause.freed
         let start =
             cause.freed.isEmpty
-            ? "Together with other causes, this blocks: " : "That unblocks \(nodes.count.counted("node")): "
+            ? "More fixes are needed to unblock these nodes: " : "That unblocks \(nodes.count.counted("node")): "
         return fix + TextWrapper.list(nodes, width: style.width, indent: start, maxLines: 1)
     }
 
@@ -117,7 +117,7 @@ struct DrainObstacleRenderer {
     func lines(_ style: TextLayoutOptions) -> [String] {
         if causes.isEmpty { return [] }
         let blocked = causes.reduce(into: Set<String>()) { $0.formUnion($1.group.nodes) }
-        let columns = blocked.count > 1 && causes.count > 1 ? "  BLOCKS  FREES NODES" : ""
+        let columns = blocked.count > 1 && causes.count > 1 ? "  BLOCKS  NODES FREED" : ""
         let width = style.textWidth - columns.count
         // Normally at most `maxCauses` causes are shown. Problems found on the nodes' machines are always shown, so
         // that the user can solve them all at once.
@@ -140,7 +140,7 @@ struct DrainObstacleRenderer {
             lines += details(of: cause, blocking: blocks, style)
         }
         if causes.count > shown.count {
-            lines.append("and \(causes.count - shown.count) more causes (--verbose lists them)")
+            lines.append("and \(causes.count - shown.count) more (--verbose lists all causes)")
         }
         if let jointFix {
             let titles = causes.filter { jointFix.causes.contains($0.index) }.map { title(of: $0.group) }
@@ -148,14 +148,14 @@ struct DrainObstacleRenderer {
                 "Fix these together to unblock \(jointFix.freed.count.counted("node")): \(titles.joined(separator: "; "))"
             lines += TextWrapper.lines(text, width: style.textWidth, rest: "    ")
         }
-        return lines + waiverHint(style) + harmfulWaiverLines(style)
+        return lines + waiverHint() + harmfulWaiverLines(style)
     }
 
     private func harmfulWaiverLines(_ style: TextLayoutOptions) -> [String] {
         let names = Set(causes.flatMap(\.group.findings).filter(\.waiverLosesMajority).map(\.name)).sorted()
         if names.isEmpty { return [] }
         let text =
-            "Do not waive \(LocalizableMessage(firstOf: names)) if they are voting members: too few would remain for quorum."
+            "Do not waive the obstacles for \(LocalizableMessage(firstOf: names)) if the pods are voting members, because evicting them would break quorum."
         return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
     }
 
@@ -203,14 +203,14 @@ struct DrainObstacleRenderer {
             if !others.isEmpty { lines += list(others, "        also applies to ") }
         }
         let rest = groups.dropFirst(shownCount).flatMap { $0.subjectsWithNodes(namingEachNode: false) }
-        return rest.isEmpty ? lines : lines + ["    others (--verbose shows why):"] + list(rest, "        ")
+        return rest.isEmpty ? lines : lines + ["    also affected (--verbose shows details):"] + list(rest, "        ")
     }
 
     /// Shows how to accept a blocking finding with `--waive`.
     ///
     /// If control-plane nodes are blocked, the example lists all their findings. With a partial list, the user would
     /// upgrade only part of the control plane.
-    private func waiverHint(_ style: TextLayoutOptions) -> [String] {
+    private func waiverHint() -> [String] {
         let waivable = causes.flatMap(\.group.findings).filter {
             $0.rule.isWaivable && $0.subject != nil && !$0.waiverLosesMajority
         }
@@ -223,8 +223,8 @@ struct DrainObstacleRenderer {
             .filter { seen.insert($0).inserted }
         let intro =
             options.count == 1
-            ? "To accept one of these instead, plan again with a waiver:"
-            : "To accept what blocks the \(isOneNode ? "node" : "control plane") instead, plan again with all of these waivers:"
+            ? "To accept a risk instead of fixing it, plan again with a waiver:"
+            : "To accept these risks and unblock the \(isOneNode ? "node" : "control plane"), plan again with all of the following waivers:"
         return [intro] + options
     }
 

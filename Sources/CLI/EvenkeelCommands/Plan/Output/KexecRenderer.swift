@@ -25,17 +25,22 @@ struct KexecRenderer {
     private var summary: String? {
         guard let forecast = notes.kexec else {
             return plan.policy.kexec && notes.machinesChecked != true
-                ? "The run reboots with kexec where that is safe. Plan with --ssh to see on which nodes." : nil
+                ? "The run reboots with kexec where that is safe. Plan with --ssh to see which nodes qualify." : nil
         }
         let (nodes, time) = (forecast.nodes.counted("node"), DurationFormatter.text(.seconds(forecast.savedSeconds)))
         guard plan.policy.kexec else {
-            return "With --kexec, \(nodes) would skip the firmware, saving about \(time)."
+            return "With --kexec, \(nodes) would reboot without going through the firmware, saving about \(time)."
         }
         guard forecast.nodes > 0 else {
-            return "No node can use kexec, because one node of each kind must do a full firmware boot."
+            return """
+                No node will use kexec. One node of each type always does a full reboot to verify that it boots from \
+                firmware, and none of the remaining nodes are eligible for kexec.
+                """
         }
-        return "kexec: \(nodes)\(forecast.savedSeconds > 0 ? ", saving about \(time)" : ""). One more node of each "
-            + "kind verifies a full firmware boot."
-            + (forecast.lacksResetCommand ? " Without `resetCommand`, a hung machine needs a manual reset." : "")
+        return
+            "\(nodes) will reboot with kexec\(forecast.savedSeconds > 0 ? ", saving about \(time)" : ""). One other "
+            + "node of each node type will reboot normally, to check that a full firmware boot works."
+            + (forecast.lacksResetCommand
+                ? " If a machine hangs, you must reset it manually, because `resetCommand` is not set." : "")
     }
 }

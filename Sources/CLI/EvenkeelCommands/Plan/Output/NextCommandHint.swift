@@ -28,26 +28,35 @@ enum NextCommandHint {
         if !plan.hasWork { return ["Saved to \(file)."] }
         if plan.lacksPlaybook {
             return [
-                "Saved to \(file). The plan cannot run without steps for your nodes: plan again with --playbook \(playbook)."
+                "Saved to \(file). The plan has no playbook, so it cannot run: plan again with --playbook \(playbook)."
             ]
         }
         if let server = plan.missingControlPlaneNode {
             return [
-                "Saved to \(file). The plan cannot run yet, because it needs the whole control plane and \(server) is skipped."
+                "Saved to \(file). The plan cannot run yet, because it must include the whole control plane and \(server) is skipped."
             ]
         }
         if plan.anonymizedAt != nil {
             let arguments = ["verify", file, "--names", "names.tsv", "--save", "site-plan.json"]
-            let order = ["order", "make", file, "--reports", "FOLDER", "--file", "plan.order"]
+            let order = ["order", "make", file, "--reports", "DIRECTORY", "--file", "plan.order"]
             return command(
-                "Saved to \(file). If an agent sent the snapshot, that agent restores the real names:",
+                """
+                Saved to \(file). The plan uses anonymized names. If the snapshot came from an agent, create an order \
+                for that agent, which will restore the real names:
+                """,
                 order
             )
-                + command("Otherwise, restore the names at the site, with the file from `snapshot --names`:", arguments)
+                + command(
+                    "Otherwise, restore them at the site, using the file written by `snapshot --names`:",
+                    arguments
+                )
         }
         if let node = plan.notReadyNode {
             let arguments = ["run", file] + options + ["--powered-off", node]
-            return command("Saved to \(file). \(node) is not Ready. If it is powered off, start with:", arguments)
+            return command(
+                "Saved to \(file). \(node) is NotReady. If that machine is powered off, start the run with:",
+                arguments
+            )
         }
         return command("Saved to \(file). Start the run with:", ["run", file] + options)
     }
@@ -57,7 +66,7 @@ enum NextCommandHint {
         let options = (plan.lacksPlaybook ? ["--playbook", playbook] : []) + ["--save", "plan.json"]
         let why =
             plan.lacksPlaybook
-            ? "To run this plan, plan again with a playbook for your nodes" : "To run this plan, save it first"
+            ? "To run this plan, plan again with a playbook" : "To run this plan, save it first"
         guard let arguments else { return ["\(why): add \(options.joined(separator: " "))"] }
         return command("\(why):", arguments + options)
     }
@@ -70,7 +79,7 @@ enum NextCommandHint {
         if plan.waves.isEmpty { return [] }
         var hints = ["--moves (where each \(terms.pod) goes)"]
         if case .save = self, let node = plan.waves.last?.nodes.first, plan.waves.count > 1 {
-            hints.append("--explain \(node) (why so late)")
+            hints.append("--explain \(node) (why it is not in an earlier wave)")
         }
         return hints
     }

@@ -78,12 +78,18 @@ struct PlanSummaryRenderer {
         switch (areMachinesChecked, plan.playbook != nil) {
         case (_, false) where !plan.request.returnsNodes: break
         case (true, true) where plan.hasEtcdSnapshot && plan.playbook?.parsed?.needsSSH == false:
-            sentences = ["The playbook's checks ran on this host. The etcd snapshot needs SSH."]
+            sentences = [
+                """
+                SSH access was not tested, because the playbook does not use it. Make sure that it works, because the \
+                run needs it for the etcd snapshot.
+                """
+            ]
         case (true, true) where plan.request.machines.isEmpty && plan.playbook?.parsed?.needsSSH == false:
-            sentences = ["The playbook's checks ran on this host. The playbook does not need SSH."]
+            sentences = ["The playbook does not use SSH, so its checks ran on this host."]
         case (true, true): sentences = ["The machines were checked over SSH."]
-        case (true, false): topics.insert("the machines (reached; add --playbook)", at: 0)
-        case (false, true): topics.insert("the machines (add --ssh; a run checks them)", at: 0)
+        case (true, false): topics.insert("the machines, apart from SSH access (add --playbook to check them)", at: 0)
+        case (false, true):
+            topics.insert("the machines (add --ssh, or the run will check them)", at: 0)
         case (false, false): topics.insert("the machines (add --playbook and --ssh)", at: 0)
         }
         let list: String = topics.map { style.localize($0) }.joined(separator: ", ")
@@ -103,7 +109,7 @@ struct PlanSummaryRenderer {
 
     var sentences: LocalizableMessage {
         if wereWavesEdited {
-            return "The waves were edited after they were verified: check them with `evenkeel verify`."
+            return "The waves were edited after the plan was verified. Recheck the plan with `evenkeel verify`."
         }
         if !plan.hasWork { return emptyPlanMessage }
         if blocked > 0, blockedMachines > 0 || !plan.request.machines.isEmpty {
@@ -114,11 +120,11 @@ struct PlanSummaryRenderer {
         }
         if isSnapshotPartial {
             return
-                "The snapshot has only some of the cluster's pods: retake it with -A. Based on these pods, \(allNodesPhrase(isFirst: false)) can be \(actionText)."
+                "The snapshot contains only some of the cluster's pods: retake it with `kubectl get -A`. Based on the included pods, \(allNodesPhrase(isFirst: false)) can be \(actionText)."
         }
         if hasIncompleteChecks {
             return
-                "Some checks could not run: see below. Based on the others, \(allNodesPhrase(isFirst: false)) can be \(actionText)."
+                "Some checks could not run (see below). Based on the remaining checks, \(allNodesPhrase(isFirst: false)) can be \(actionText)."
         }
         return
             "\(allNodesPhrase(isFirst: true)) can be \(actionText).\(plan.totals.evictions > 0 && acceptedPDBFindings.isEmpty ? budgetGuarantee : LocalizableMessage())"
@@ -133,7 +139,7 @@ struct PlanSummaryRenderer {
         let hasServices =
             terms != PlatformSpecificTerminology()
             || limited.contains { entry in kinds.contains(where: entry.budget.hasPrefix) }
-        return hasServices ? " No service exceeds its limit." : " No PodDisruptionBudget is violated."
+        return hasServices ? " No service exceeds its disruption limit." : " No PodDisruptionBudget is violated."
     }
 
     /// The blocked nodes and machines, such as `2 nodes and 1 machine`.
@@ -191,7 +197,7 @@ struct PlanSummaryRenderer {
     var statistics: LocalizableMessage {
         if !plan.hasWork { return "Nothing has been changed." }
         let time: LocalizableMessage = plan.estimate.map { ", \($0.text)" } ?? ""
-        if plan.waves.isEmpty { return "No node is drained\(time). Nothing has been changed yet." }
+        if plan.waves.isEmpty { return "No drains needed\(time). Nothing has been changed yet." }
         let totals = plan.totals
         let largestWaveSize = plan.waves.map(\.nodes.count).max() ?? 1
         let size: LocalizableMessage =
@@ -201,8 +207,10 @@ struct PlanSummaryRenderer {
         let moving = totals.evictions - waiting
         let moves: LocalizableMessage = moving == 1 ? "1 \(terms.pod) moves" : "\(moving) \(terms.pod)s move"
         let waits: LocalizableMessage =
-            waiting == 1 ? "1 \(terms.pod) waits for its node" : "\(waiting) \(terms.pod)s wait for their nodes"
+            waiting == 1
+            ? "1 \(terms.pod) stays down until its node returns"
+            : "\(waiting) \(terms.pod)s stay down until their nodes return"
         let pods: LocalizableMessage = waiting == 0 ? moves : moving == 0 ? waits : "\(moves), \(waits)"
-        return "\(totals.waves, "wave")\(size), \(pods)\(time). Nothing has been changed yet."
+        return "\(totals.waves, "wave")\(size); \(pods)\(time). Nothing has been changed yet."
     }
 }

@@ -73,8 +73,9 @@ struct PlanTextRenderer {
         let list = inputs.isEmpty ? "" : " (\(inputs.sorted().joined(separator: ", ")))"
         let note =
             switch notes.estimateBasis == nil ? notes.measuredNodes : nil {
-            case .some(0): " Default timings: no earlier run."
-            case .some(..<PastRunDurations.minSamples): " Mostly default timings: few runs."
+            case .some(0): " Time estimates are defaults, because there are no earlier runs."
+            case .some(..<PastRunDurations.minSamples):
+                " Time estimates are mostly defaults, because there are few earlier runs."
             default: ""
             }
         let text = TerminalText.truncated("Playbook: \(name)\(list).", to: max(0, style.width - indent - note.count))
@@ -84,8 +85,9 @@ struct PlanTextRenderer {
     private func estimateLines(indent: Int) -> [String] {
         guard plan.hasWork else { return [] }
         let limit = notes.limitCost.map {
-            "The limit of \($0.limit.counted("node")) adds about "
-                + "\(DurationFormatter.text(.seconds($0.addedSeconds))). The cluster can tolerate --max-out \($0.safeNodes)."
+            "The limit of \($0.limit.counted("node")) at a time adds about "
+                + "\(DurationFormatter.text(.seconds($0.addedSeconds))) to the run. The cluster can tolerate "
+                + "--max-out \($0.safeNodes)."
         }
         let margin = String(repeating: " ", count: indent)
         return [notes.estimateBasis, limit].compactMap(\.self).flatMap {
@@ -96,8 +98,8 @@ struct PlanTextRenderer {
     private var startFirstLines: [String] {
         guard plan.policy.startFirst == .always, !plan.waves.isEmpty else { return [] }
         let text =
-            "Start-first: where possible, a single-replica pod stops only once its replacement is Ready. The run "
-            + "checks its RBAC permissions before the first cordon."
+            "Where possible, a single-replica pod is stopped only after its replacement is Ready (start-first). This "
+            + "needs extra RBAC permissions, which Evenkeel checks before it cordons any node."
         return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
     }
 
@@ -120,7 +122,10 @@ struct PlanTextRenderer {
         let text =
             inherited.isEmpty
             ? "\(replacementNode) already has the labels and taints of \(name)."
-            : "\(replacementNode) first inherits from \(name): \(inherited.joined(separator: ", "))"
+            : """
+            Before the drain, \(replacementNode) inherits this metadata from \(name): \
+            \(inherited.joined(separator: ", "))
+            """
         return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
     }
 
@@ -128,16 +133,22 @@ struct PlanTextRenderer {
         guard let sum = notes.rebalance else { return [] }
         let text =
             sum.pods == 0
-            ? "After the last node, no pods will need rebalancing."
-            : "After the last node, about \(sum.pods.counted("pod")) \(sum.pods == 1 ? "moves" : "move") to less "
-                + "loaded nodes. Requested CPU or memory: \(sum.changeText)."
+            ? "No pods will need rebalancing after the last node is done."
+            : "After the last node is done, about \(sum.pods.counted("pod")) \(sum.pods == 1 ? "moves" : "move") to "
+                + "less loaded nodes. Load, measured by CPU and memory requests, changes as follows: "
+                + "\(sum.changeText)."
         return TextWrapper.lines(text, width: style.textWidth, rest: "    ")
     }
 
     private var windows: [String] {
         guard let windows = notes.windows else { return [] }
         if windows.isEmpty, plan.waves.isEmpty {
-            return ["This work may not fit in any maintenance window. If so, the run halts before starting the work."]
+            return [
+                """
+                The planned work might take longer than any maintenance window. If so, the run will halt before the \
+                work begins.
+                """
+            ]
         }
         let title = "\(windows.count.counted("maintenance window")) needed (times in \(style.clock.name))"
         var lines = [title]
@@ -149,7 +160,7 @@ struct PlanTextRenderer {
         for window in windows {
             guard let opens = Instant(text: window.opens) else { continue }
             guard let first = window.waves.first, let last = window.waves.last else {
-                lines.append("    \(style.clock.dateAndTime(opens)): machines or steps that run once")
+                lines.append("    \(style.clock.dateAndTime(opens)): external hosts or run-once steps")
                 continue
             }
             lines.append(
@@ -158,7 +169,12 @@ struct PlanTextRenderer {
         }
         let placed = Set(windows.flatMap(\.waves))
         if let wave = plan.waves.first(where: { !placed.contains($0.number) }) {
-            lines.append("    wave \(wave.number) may not fit in any window; if so, the run halts before this wave")
+            lines.append(
+                """
+                    wave \(wave.number) may not fit in any window, in which case the run halts before starting that \
+                wave
+                """
+            )
         }
         return lines
     }
@@ -167,7 +183,7 @@ struct PlanTextRenderer {
     private var errorBudgetLines: [String] {
         guard let objectives = notes.objectives, !plan.waves.isEmpty else { return [] }
         let table = ErrorBudgetForecast.table(objectives).renderInParts(width: style.width, color: style.usesColor)
-        return ["Expected effect on your objectives"]
+        return ["Expected impact on your SLOs"]
             + table.split(separator: "\n", omittingEmptySubsequences: false).dropLast().map(String.init)
     }
 
@@ -178,11 +194,11 @@ struct PlanTextRenderer {
         switch step.kind {
         case .trial:
             return [
-                "The control plane then runs \(step.to) and emulates v\(step.from.major).\(step.from.minor). Later, choose one:",
-                "    \(ShellCommandFormatter.command(["run", "--rollback"]))          restores \(step.from), on the same data",
-                "    \(ShellCommandFormatter.command(["run", "--finish-upgrade"]))    upgrades everything: no rollback after that",
+                "After this run, the control plane runs \(step.to) and emulates v\(step.from.major).\(step.from.minor). Later, choose one:",
+                "    \(ShellCommandFormatter.command(["run", "--rollback"]))          restores \(step.from) and keeps the cluster's data",
+                "    \(ShellCommandFormatter.command(["run", "--finish-upgrade"]))    upgrades the whole cluster and cannot be rolled back",
             ]
-        case .confirm: return ["Rollback is not possible once the first control-plane node is upgraded."]
+        case .confirm: return ["The upgrade cannot be rolled back once the first control-plane node is upgraded."]
         case .back: return []
         }
     }
@@ -194,9 +210,9 @@ struct PlanTextRenderer {
         let (totals, bounds) = (plan.totals, plan.bounds)
         let proven = plan.waves.reduce(0) { $0 + $1.moves.count }
         let size =
-            "Verified. \(totals.waves.counted("wave")) (lower bound: \(bounds.waves)), "
-            + "\(totals.rounds.counted("round")) (\(bounds.rounds)), \(proven.counted("eviction")) "
-            + "(\(bounds.evictions))."
+            "Plan verified: \(totals.waves.counted("wave")) (at least \(bounds.waves) needed), "
+            + "\(totals.rounds.counted("round")) of evictions (at least \(bounds.rounds) needed), "
+            + "\(proven.counted("eviction")) (at least \(bounds.evictions) needed)."
         return [size, assumptions].compactMap(\.self).flatMap {
             TextWrapper.lines(terms.translate($0), width: style.textWidth)
         }

@@ -74,12 +74,15 @@ struct PlanWarningsRenderer {
         let fix = FixAdviceRenderer(group.first.advice, style)
         if group.findings.contains(where: { $0.startFirstHelps && $0.severity == .warning }) {
             let helped = group.findings.count(where: \.startFirstHelps)
-            let part = helped == group.findings.count ? "" : " for \(helped) of them"
+            let part = helped == group.findings.count ? "" : " for \(helped) of these workloads"
             return head + [
-                "To avoid that\(part): add --start-first, if \(helped == 1 ? "it" : "they") can run two pods at once"
+                """
+                To avoid the downtime\(part), add --start-first, provided that \(helped == 1 ? "it" : "they") can run \
+                two pods at once
+                """
             ]
         }
-        if group.subjects.count == 1, let command = fix.command { return head + ["To avoid that: \(command)"] }
+        if group.subjects.count == 1, let command = fix.command { return head + ["To avoid the downtime: \(command)"] }
         return group.first.isSharedServiceOutage ? head + fix.lines(style, label: "Fix \(group.subjects[0])") : []
     }
 

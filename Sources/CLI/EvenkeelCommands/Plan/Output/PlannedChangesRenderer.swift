@@ -26,7 +26,7 @@ struct PlannedChangesRenderer {
         let reboots = nodeCount { $0.needsReboot == true }
         return reboots == 0
             ? "Updates: \(packages, "package") on \(nodes, "node")."
-            : "Updates: \(packages, "package") on \(nodes, "node"), with a reboot on \(reboots)."
+            : "Updates: \(packages, "package") on \(nodes, "node"). Nodes that need a reboot: \(reboots)."
     }
 
     /// The names of the packages that an undo cannot take back.
@@ -38,7 +38,10 @@ struct PlannedChangesRenderer {
             let (count, time) = (
                 first.kinds.reduce(0) { $0 + $1.alone }, DurationFormatter.text(.seconds(first.addedSeconds))
             )
-            return "\(count) workers go one at a time, to test each kind of node or update. That adds about \(time)."
+            return """
+                To test each node type and each update first, \(count) workers are maintained one at a time. This adds \
+                about \(time).
+                """
         }
     }
 
@@ -53,7 +56,7 @@ struct PlannedChangesRenderer {
             let names =
                 irreversible.prefix(Self.maxRows).joined(separator: ", ") + (more > 0 ? " and \(more) more" : "")
             lines += TextWrapper.lines(
-                "Nodes that get these updates cannot be rolled back: \(names).",
+                "Updates to \(names) cannot be undone, so nodes that receive them cannot be rolled back.",
                 width: style.textWidth,
                 rest: "    "
             )

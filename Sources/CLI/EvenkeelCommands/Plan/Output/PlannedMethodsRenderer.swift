@@ -20,7 +20,9 @@ struct PlannedMethodsRenderer {
     }
 
     func lines(_ style: TextLayoutOptions) -> [String] {
-        if isLeftToRun { return ["The run skips the drain where that is safe. Plan with --ssh to see on which nodes."] }
+        if isLeftToRun {
+            return ["The run skips the drain where that is safe. Plan with --ssh to see which nodes qualify."]
+        }
         guard let methods = plan.methods, !plan.waves.isEmpty else { return [] }
         let shown = style.isVerbose ? methods.groups : Array(methods.groups.prefix(Self.maxGroups))
         var items = shown.map { group in
@@ -33,7 +35,7 @@ struct PlannedMethodsRenderer {
         }
         let title =
             methods.inPlaceNodes.isEmpty
-            ? "Methods:" : "Methods; an in-place node falls back to a drain if a check fails:"
+            ? "Methods:" : "Update methods (an in-place update falls back to a drain if a check fails):"
         return [title]
             + items.flatMap {
                 TextWrapper.lines(TerminalText.sanitized($0), width: style.textWidth, first: "    ", rest: "      ")

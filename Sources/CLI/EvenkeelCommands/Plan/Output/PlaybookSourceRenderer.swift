@@ -12,7 +12,7 @@ struct PlaybookSourceRenderer: Sendable {
         let text = PlaybookTextWithIncludes(playbook.text).text.split(omittingEmptySubsequences: false) {
             $0 == "\n" || $0 == "\r\n"
         }
-        var lines = ["Each node gets the playbook \(playbook.file):", ""] + text.map { "    \($0)" }
+        var lines = ["Playbook \(playbook.file), as run on each node:", ""] + text.map { "    \($0)" }
         if !playbook.inputs.isEmpty { lines.append("Inputs:") }
         lines += playbook.inputs.sorted { $0.key < $1.key }.map { "    \($0.key)=\($0.value)" }
         return lines + ["Digest of the playbook and its inputs: \(playbook.digest)"]

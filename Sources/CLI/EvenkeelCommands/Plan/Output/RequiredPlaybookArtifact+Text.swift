@@ -8,7 +8,7 @@ extension [RequiredPlaybookArtifact] {
         if isEmpty { return [] }
         let missing = count { !$0.missingOn.isEmpty }
         if missing == 0, !style.isVerbose {
-            return ["The site has all \(count) files and images (--verbose lists them)."]
+            return ["The site has all required files and images (\(count) in total; --verbose lists them)."]
         }
         var lines = ["Required files and images: the site is missing \(missing) of \(count)"]
         var group = ""

@@ -38,9 +38,10 @@ struct ShortOutageRenderer {
         if applications.count == count { return group.headline(in: terms) }
         if applications.count == 1, let name = group.first.application {
             return
-                "application \(name) will be briefly down, because \(count) of its workloads have 1 replica"
+                "application \(name) will be briefly down, because \(count) of its workloads have only 1 replica"
         }
-        return "\(applications.count) applications will be briefly down, because \(count) of their workloads have 1 "
+        return
+            "\(applications.count) applications will be briefly down, because \(count) of their workloads have only 1 "
             + "replica"
     }
 

@@ -41,6 +41,7 @@ struct VerifyCommandResult: Encodable {
         }
         let headline = "\(name) is not valid: \(first)"
         if isVerbose { return ([headline] + violations.dropFirst().map { "  \($0)" }).joined(separator: "\n") }
-        return violations.count == 1 ? headline : "\(headline) (and \(violations.count - 1) more: --verbose lists them)"
+        return violations.count == 1
+            ? headline : "\(headline) (and \(violations.count - 1) more; use --verbose to list all)"
     }
 }

@@ -21,16 +21,16 @@ struct WaveAssignmentExplanationRenderer {
         if let why = explanation.skipReason { return "\(explanation.node) stays in service: \(why)." }
         if explanation.isMaintainedMachine {
             return
-                "\(explanation.node) is an external host, so it is not in a wave. External hosts go one at a time, before the nodes."
+                "\(explanation.node) is an external host, so it is not in a wave. External hosts are handled one at a time, before the nodes."
         }
         let isBlocked = explanation.findings.contains { $0.severity == .obstacle }
         return "\(explanation.node) \(isBlocked ? "cannot be drained:" : "is not in any wave.")"
     }
 
     private func text(_ assignment: NodeWaveAssignmentExplanation.AssignedWave) -> String {
-        let goal = assignment.version.map { " to upgrade to \($0)" } ?? ""
+        let goal = assignment.version.map { " (upgrade to \($0))" } ?? ""
         let headline = "\(explanation.node) is in wave \(assignment.wave)\(goal): \(assignment.reason)"
-        if assignment.earlier.isEmpty { return headline + "\n  It cannot be in an earlier wave." }
+        if assignment.earlier.isEmpty { return headline + "\n  It cannot be moved to an earlier wave." }
         return ([headline, "Why not earlier:"] + grouped(assignment.earlier)).joined(separator: "\n")
     }
 
@@ -55,8 +55,8 @@ struct WaveAssignmentExplanationRenderer {
     private func text(_ verdict: NodeWaveAssignmentExplanation.WaveFeasibility) -> String {
         switch verdict {
         case .forbidden(let rule, let why): "\(why) [\(rule.rawValue)]"
-        case .possible(nil): "would be possible"
-        case .possible(let cost?): "would be possible; the whole plan would take \(text(cost))"
+        case .possible(nil): "also possible"
+        case .possible(let cost?): "also possible, and the plan would need \(text(cost))"
         }
     }
 
@@ -65,7 +65,7 @@ struct WaveAssignmentExplanationRenderer {
         let differences = parts.map { count, noun in
             "\(abs(count)) \(noun)\(abs(count) == 1 ? "" : "s") \(count > 0 ? "more" : "fewer")"
         }
-        let total = differences.isEmpty ? "the same effort" : differences.joined(separator: ", ")
+        let total = differences.isEmpty ? "the same number of waves and evictions" : differences.joined(separator: ", ")
         if cost.nodesLeftOut <= 0 { return total }
         return
             "\(total), and \(cost.nodesLeftOut) other node\(cost.nodesLeftOut == 1 ? "" : "s") would be blocked"

@@ -25,8 +25,8 @@ struct WavePodMovesRenderer {
         for move in wave.moves { table.add(["\(move.pod)", move.from, destination(move)].map { TextTable.Cell($0) }) }
         let moves = table.render(color: false).split(separator: "\n").map { "  \($0)" }
         let budgets = wave.budgets.map { use in
-            "  uses \(use.budget)\(use.isDefault ? " (default)" : ""): \(use.evictions) of \(use.allowed * wave.rounds), "
-                + "\(use.headroom(in: wave)) left"
+            "  \(use.budget)\(use.isDefault ? " (default)" : ""): \(use.evictions) of \(use.allowed * wave.rounds) "
+                + "allowed evictions used, \(use.headroom(in: wave)) left"
         }
         return ["Wave \(wave.number): \(wave.nodes.joined(separator: ", "))"]
             + (moves.isEmpty ? ["  no \(terms.pod) moves"] : moves) + budgets
@@ -35,6 +35,6 @@ struct WavePodMovesRenderer {
     private func destination(_ move: PlannedPodMove) -> String {
         if move.to != move.from { return move.to }
         return podsWithoutController.contains(move.pod)
-            ? "nowhere: nothing recreates it (waived)" : "waits for \(move.from)"
+            ? "not recreated (waived)" : "waits for \(move.from) to return"
     }
 }

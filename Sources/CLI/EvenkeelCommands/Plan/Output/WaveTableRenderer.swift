@@ -131,7 +131,7 @@ struct WaveTableRenderer {
 
     private func tightestLimit(of wave: Wave) -> String {
         let soak = plan.policy.canary.map { DurationFormatter.text($0.soak) } ?? ""
-        let canary = wave.isCanary ? "canary, observed \(soak)" : nil
+        let canary = wave.isCanary ? "canary, observed for \(soak)" : nil
         let tightest = wave.budgets.min { ($0.headroom(in: wave), $0.budget) < ($1.headroom(in: wave), $1.budget) }
         let budget = tightest.map { "\($0.budget): \($0.allowed.counted(terms.pod)) at a time" }
         let notes = [canary, budget].compactMap(\.self)

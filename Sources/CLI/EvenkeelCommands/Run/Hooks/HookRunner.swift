@@ -53,8 +53,8 @@ final class HookRunner: Sendable {
             (secondsDown, next, likelyCause) = (ending.secondsDown, ending.nextCommand, ending.likelyCause)
             let down = DurationFormatter.text(.seconds(ending.secondsDown))
             let progress = ending.tasks.progressText(nodesDone: ending.nodesDone, nodesTotal: ending.nodesTotal)
-            text += "; \(progress) are done, and workloads were down for \(down)"
-            if let likelyCause { text += "; \(likelyCause)" }
+            text += "; \(progress) done, with \(down) of workload downtime"
+            if let likelyCause { text += "; likely cause: \(likelyCause)" }
             if let next { text += "; next: `\(next)`" }
         }
     }
@@ -119,7 +119,7 @@ final class HookRunner: Sendable {
         (message.node, message.wave) = (event.node, event.wave)
         switch event {
         case .waveFinished(let wave) where waves.withLock({ $0.wavesWithFailure.contains(wave) }):
-            message.text = "wave \(wave): ended with a failed node"
+            message.text = "wave \(wave) ended with a failed node"
         case .halted(let reason, _), .nodeFailed(_, _, let reason): message.reason = reason.description
         default: break
         }

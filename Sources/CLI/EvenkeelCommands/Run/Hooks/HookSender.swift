@@ -36,7 +36,7 @@ struct HookSender: Sendable {
         }
         // Print no error if the delivery was cancelled. All undelivered messages are reported together later.
         if Task.isCancelled { return false }
-        note("evenkeel: could not notify a hook of \(message.event): \(problem)")
+        note("evenkeel: could not send the `\(message.event)` event to a hook: \(problem)")
         return false
     }
 

@@ -106,5 +106,5 @@ struct RemainingTimeEstimator: Hashable, Sendable {
 
 extension VersionStepProgress {
     /// For example, `5 of 12 have v1.35.9 (version 1 of 2)`.
-    var text: String { "\(nodesDone) of \(nodesTotal) on \(version) (version \(number) of \(count))" }
+    var text: String { "\(nodesDone) of \(nodesTotal) nodes at \(version) (upgrade \(number) of \(count))" }
 }

@@ -6,20 +6,26 @@ extension RunLogFormatter {
     func line(for wait: RunWaitReason, at instant: Instant) -> String {
         switch wait {
         case .unsafeWave(let wave, let reason, let deadline, let fix):
-            return "wave \(wave): cannot start yet: \(reason)\(deadlineText(deadline, at: instant))"
+            return "wave \(wave) cannot start yet: \(reason)\(deadlineText(deadline, at: instant))"
                 + (fix.map { "; fix: \($0)" } ?? "")
         case .gate(let name, let reason, let deadline):
             let left = DurationFormatter.text(deadline.since(instant))
-            return "gate \u{201C}\(name)\u{201D} is closed: \(reason); waiting another \(left), then halting safely"
+            return """
+                gate “\(name)” is blocking the run: \(reason); the run will halt unless the gate opens within \(left)
+                """
         case .watchLost(let reason, let since):
             let seconds = since.map { instant.since($0).components.seconds } ?? 0
             let time = seconds > 0 ? " (for \(DurationFormatter.text(.seconds(seconds))))" : ""
-            return "cannot reach the API: \(reason)\(time); no new node starts until it responds"
+            return
+                """
+                API server unreachable: \(reason)\(time); maintenance will not start on any more nodes until the API \
+                server responds
+                """
         case .window(let reason): return "\(reason)"
-        case .run(let reason, let deadline): return "waiting: \(reason)\(deadlineText(deadline, at: instant))"
+        case .run(let reason, let deadline): return "in progress: \(reason)\(deadlineText(deadline, at: instant))"
         case .node(let node, let reason, _): return "\(node): in progress: \(reason)"
-        case .leaseHeld(let holder): return "another run is active: \(holder); this one will continue when it ends"
-        case .step(let node, let reason): return "\(node): next step on hold: \(reason)"
+        case .leaseHeld(let holder): return "waiting for another run to finish; the cluster is locked by \(holder)"
+        case .step(let node, let reason): return "\(node): waiting to start the next step, because \(reason)"
         }
     }
 
@@ -34,6 +40,6 @@ extension RunLogFormatter {
     private func deadlineText(_ deadline: Instant?, at instant: Instant) -> String {
         guard let deadline, deadline > instant else { return "" }
         let left = DurationFormatter.text(deadline.since(instant))
-        return "; waiting until \(clock.time(deadline)) (another \(left)), then halting safely"
+        return "; the run will halt if it is still waiting at \(clock.time(deadline)) (in \(left))"
     }
 }

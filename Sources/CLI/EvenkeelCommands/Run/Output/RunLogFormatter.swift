@@ -62,7 +62,10 @@ struct RunLogFormatter {
         case .event(.checkSkipped(let check, let reason, _?), let instant)
         where !isVerbose && skipCounts[check]?[reason.id] ?? 0 > 1:
             let text: LocalizableMessage =
-                "check skipped on more nodes: \(check.text); `evenkeel history show RUN` lists the nodes"
+                """
+                the \u{201C}\(check.text)\u{201D} check was also skipped on other nodes; to see which, run `evenkeel \
+                history show RUN`
+                """
             return skipCounts[check]?[reason.id] == 2 ? [timestamped("\(text)", instant)] : []
         case .event(let event, let instant): return texts(for: event).map { timestamped("\($0)", instant) }
         case .waiting(.node, _) where scope == .nodesInTable && !isVerbose: return []
@@ -116,79 +119,109 @@ struct RunLogFormatter {
         switch event {
         case .waveAdmitted(let wave, _): startText(ofWave: wave)
         case .replanned(let reason, let waves):
-            "replanned the remaining \(Set(waves.flatMap(\.nodes)).count, "node") (this is normal): \(reason)"
-        case .startedEarly(let node, _): "\(node): checked against the live cluster, starting early"
+            """
+            updated the plan for \(Set(waves.flatMap(\.nodes)).count, "node") awaiting maintenance (no action needed): \
+            \(reason)
+            """
+        case .startedEarly(let node, _):
+            "\(node): starting earlier than planned, because a check of the live cluster shows that it is safe"
         case .prepared(let node, let steps):
             steps.contains(where: { $0.isNeededScript && $0.outcome == .done })
-                ? LocalizableMessage("\(node): needs maintenance, prepared").with(
+                ? LocalizableMessage("\(node): prepared for maintenance").with(
                     detail: steps.filter { !$0.isNeededScript }.namesOfDone
                 )
                 : LocalizableMessage("\(node): prepared").with(detail: steps.namesOfDone)
         case .cordoned(let node): "\(node): cordoned"
         case .evictionAdmitted(let node, let pod, _): "\(node): evicting \(pod)"
         case .deletionAdmitted(let node, let pod, _, let waiver):
-            "\(node): deleting \(pod) despite its PDB, as waived: \(waiver)"
+            "\(node): deleting \(pod) despite its PDB (waiver: \(waiver))"
         case .evictionRefused(let node, let pod, _, let reason, _): "\(node): cannot evict \(pod) yet: \(reason)"
         case .methodChosen(let node, let method, let reason): "\(node): \(method.text): \(reason)"
         case .inPlaceProofAdvanced(let node, .witnessSurvived):
-            "\(node): the probe pod stayed connected, so nodes of this kind may keep their pods running"
+            """
+            \(node): the probe pod stayed connected while the playbook ran, so nodes of this type can be updated in \
+            place
+            """
         case .inPlaceProofAdvanced(let node, .failed(let reason)):
-            "\(node): all nodes of this kind will now be drained: \(reason)"
+            """
+            \(node): updating without a drain may be unsafe, because \(reason); the remaining nodes of the same node \
+            type will be drained first
+            """
         case .aheadAdvanced(let node, .installed): "\(node): new kernel installed in advance"
         case .aheadAdvanced(let node, .failed(let reason)):
-            "\(node): nodes of this kind get their kernel only after the drain: \(reason)"
+            """
+            \(node): a problem occurred when the new kernel was installed before the drain (\(reason)); nodes of this \
+            type will now be drained first
+            """
         case .kexecAdvanced(let node, .kexecBegan):
-            "\(node): the old kernel stays the default until a node of this kind passes a firmware boot"
-        case .kexecAdvanced(let node, .firmwareBegan): "\(node): verifying a full firmware boot"
+            """
+            \(node): booting the new kernel with kexec; it becomes the default only after a node of the same type has \
+            started it with a normal reboot
+            """
+        case .kexecAdvanced(let node, .firmwareBegan): "\(node): testing a full firmware boot (without kexec)"
         case .kexecAdvanced(let node, .defaultChanged): "\(node): the new kernel is now the default"
         case .kexecAdvanced(let node, .gaveUp(let reason)):
-            "\(node): nodes of this kind will now reboot through the firmware: \(reason)"
+            "\(node): cannot use kexec (\(reason)); the remaining nodes of this type will do a full reboot"
         case .drained(let node): "\(node): drained"
         case .rebooting(let node, _, _): "\(node): rebooting"
         case .stepFinished(let node, _, let report): step(report, on: node)
         case .podStarted(let node, let pod):
-            pod.map { "\(node): can start pods: \($0) started" }
+            pod.map { "\(node): pod startup verified (\($0) started)" }
                 ?? "\(node): the probe pod started, so the node can run pods"
         case .probeUnavailable(let node, let reason):
-            reason.map { "\(node): no probe pod, so the first pod to start on this node verifies it: \($0)" }
+            reason.map {
+                """
+                \(node): the node will be verified with the first pod scheduled on it, because the probe pod could not \
+                be run: \($0)
+                """
+            }
         case .baselineRecorded(let baseline):
             baseline.workloads.isEmpty
-                ? nil : "responding workloads to recheck after each node: \(baseline.workloads.count)"
-        case .checkSkipped(let check, let reason, _): "not checked: \(check.text): \(reason)"
-        case .apiLost(let node): "the API server has been unreachable since the step on \(node)"
-        case .failureExcused(let reason): "failures are not attributed to nodes until this clears: \(reason)"
+                ? nil
+                : """
+                recorded baseline connectivity (workloads: \(baseline.workloads.count)); it will be rechecked \
+                after each node's maintenance
+                """
+        case .checkSkipped(let check, let reason, _): "did not check \(check.text): \(reason)"
+        case .apiLost(let node): "the API server has been unreachable since a playbook step ran on \(node)"
+        case .failureExcused(let reason): "\(reason); this failure does not count against any node"
         case .podRestarted(let node, let pod, _, _): "\(node): \(pod) restarted"
-        case .machineReset(let node, _): "\(node): unreachable after reboot, running resetCommand"
+        case .machineReset(let node, _): "\(node): unreachable after the reboot; running the configured `resetCommand`"
         case .beforeDrainFinished(let node, let report), .afterReturnFinished(let node, let report, _):
             report.outcome == .failed
                 ? "\(node): \(report.commandFailureMessage)" : report.outcome == .done ? step(report, on: node) : nil
-        case .findingWaived(let node, let code, let waiver): "\(node): \(code) is waived: \(waiver)"
-        case .undoRequested(let node, let user): "\(node): \(user) requested a rollback of its steps"
+        case .findingWaived(let node, let code, let waiver): "\(node): ignoring \(code) (waiver: \(waiver))"
+        case .undoRequested(let node, let user): "\(node): rollback requested by \(user)"
         case .baselineExtended, .nodeRestored, .nodeBaselineRecorded: nil
-        case .firstNodeTested(let node, let pod): pod.map { "\(node): test passed, \($0) is serving on this node" }
+        case .firstNodeTested(let node, let pod):
+            pod.map { "\(node): verified with a workload pod (\($0) is serving on this node)" }
         case .machineCompared(let node, let changes, _):
             changes.first { $0.kind == .kernel && $0.before != $0.after }?.after.map {
                 "\(node): running the new kernel \($0)"
             }
-        case .nodeSuspected(let node, let reason): "\(node): \(reason); trying the pod on another node"
-        case .nodeCleared(let node, let reason): "\(node): is not the cause: \(reason)"
+        case .nodeSuspected(let node, let reason):
+            "\(node): \(reason); Evenkeel is rescheduling the pod to check whether this node is the cause"
+        case .nodeCleared(let node, let reason): "the pod failure is not specific to \(node): \(reason)"
         case .stepNotice(let node, let step, let text): "\(node): \(step): notice: \(text)"
         case .stepRetried(let node, let step, let attempt, let attempts, let reason):
-            "\(node): \(step): attempt \(attempt) of \(attempts) failed, retrying: \(reason)"
+            "\(node): step \u{201C}\(step)\u{201D} failed on attempt \(attempt) of \(attempts) (\(reason)); retrying"
         case .verified(let node): "\(node): verified"
         case .uncordoned(let node) where followed?.run.nodes[node]?.isSuspected == true:
-            "\(node): the pod works on another node; uncordoned to retry the pod on this node"
-        case .uncordoned(let node) where undoneNodes.contains(node): "\(node): uncordoned, with its steps undone"
+            "\(node): uncordoned to retry the pod that failed here, because that pod runs fine on another node"
+        case .uncordoned(let node) where undoneNodes.contains(node): "\(node): rolled back and uncordoned"
         case .uncordoned(let node) where !isMaintained(node): "\(node): uncordoned without maintenance"
         case .uncordoned(let node): "\(node): uncordoned, back in service"
         case .retired(let node): "\(node): permanently out of service, stays cordoned"
         case .deleted(let node): "\(node): permanently out of service, Node object deleted"
         case .metadataCopied(let node, let replacementNode, let gained):
             gained.isEmpty
-                ? "\(node): \(replacementNode) already has this node's labels and other metadata"
-                : "\(node): \(replacementNode) now has this node's labels and other metadata: \(gained.joined(separator: ", "))"
+                ? """
+                \(node): nothing to copy; its replacement, \(replacementNode), already has the same labels and \
+                other metadata
+                """
+                : "\(node): copied labels and other metadata to its replacement, \(replacementNode) (\(gained.joined(separator: ", ")))"
         case .declaredPoweredOff(let node, let proof): "\(node): machine is powered off, \(proof)"
-        case .etcdMemberRemoved(let node, let member): "\(node): etcd member removed: \(member)"
+        case .etcdMemberRemoved(let node, let member): "\(node): removed etcd member \(member)"
         case .evacuated(let node): "\(node): pods removed from the powered-off node"
         case .waveFinished(let wave): endText(ofWave: wave)
         case .nodeFailed(let node, let phase, let reason): "\(node): FAILED while \(phase.text): \(reason)"
@@ -197,8 +230,8 @@ struct RunLogFormatter {
         case .nodeNotReady(let node, let message, inMaintenance: false):
             "\(node): became NotReady: \(LocalizableMessage(message ?? "no reason given"))"
         case .nodeReadyAgain(let node): "\(node): Ready again"
-        case .skipRequested(let node, let user, _): "\(node): \(user) asked to skip this node"
-        case .stopRequested(.service, _): "the service asked the run to stop"
+        case .skipRequested(let node, let user, _): "\(node): skip requested by \(user)"
+        case .stopRequested(.service, _): "the Evenkeel service (`maintain` or `agent`) requested a stop"
         case .stopRequested(_, let user?): "\(user) requested a pause"
         case .interrupted: "pausing: no new work will start"
         case .halted(_, let code) where code == .interrupted: named("paused")
@@ -207,20 +240,23 @@ struct RunLogFormatter {
         case .finished: named("finished")
         case .steered(let nodes, let problem):
             problem.map {
-                "tried to steer the scheduler away from \(nodes.count, "node") awaiting maintenance, but \($0)"
+                """
+                tried to keep new pods off \(nodes.count, "node") awaiting maintenance, but \($0); some pods may be \
+                moved twice
+                """
             }
         case .sessionStarted(let session):
-            "started by \(session.user) (local user and host, process \(session.process))"
-        case .quickStopRequested: "pausing sooner: each node stops after its current step"
-        case .aborting(let user): "aborted by \(user): nodes return to service if that is safe"
+            "started by \(session.user) (process \(session.process))"
+        case .quickStopRequested: "pausing after the current step on each node, without waiting for the nodes to finish"
+        case .aborting(let user): "aborted by \(user): returning nodes to service where safe"
         case .undone(let node, _, let report): "\(node): \(report.name): \(report.failure ?? "rolled back")"
-        case .leftCordoned(let node, let reason): "\(node): stays cordoned: \(reason)"
-        case .aborted: "aborted: the run is over"
+        case .leftCordoned(let node, let reason): "\(node) stays cordoned: \(reason)"
+        case .aborted: "run aborted"
         case .skipped(let node, let reason, _): "\(node): skipped: \(reason)"
         case .drifted(let reason): reason
-        case .gatePassed(let gate, let position): Self.text("gate \u{201C}\(gate)\u{201D} is open", at: position)
+        case .gatePassed(let gate, let position): Self.text("gate \u{201C}\(gate)\u{201D} passed", at: position)
         case .gateFailed(let gate, let position, let reason):
-            Self.text("gate \u{201C}\(gate)\u{201D} stays closed", at: position).with(detail: reason)
+            Self.text("gate \u{201C}\(gate)\u{201D} did not pass", at: position).with(detail: reason)
         case .relocating(let relocation, _): "\(relocation.node): moving \(relocation.pod) to a less loaded node"
         case .rebalanced(let sum): sum.text
         default: event.task.flatMap { line(for: event, of: $0) }
@@ -275,7 +311,7 @@ struct RunLogFormatter {
         case .wave(let number): "\(state) before wave \(number)"
         case .node(let node): "\(state) for \(node)"
         case .task(let name): "\(state) for \u{201C}\(name)\u{201D}"
-        case .end: "\(state) at the end"
+        case .end: "\(state) at the end of the run"
         }
     }
 

@@ -35,8 +35,8 @@ struct RunProgressTable: Hashable, Sendable {
         let needs = actionItems(now).lines(style, maxRows: min(size.rows / 2, size.rows - 6 - head.count))
         let maxRows = max(needs.isEmpty ? 1 : 0, size.rows - 3 - head.count - style.rows(of: needs))
         var table = TextTable([
-            .left("NODE", mayShrink: true), .left("STATE", mayShrink: true), .right("PODS LEFT"), .right("FOR"),
-            .left("WAITS FOR", mayShrink: true),
+            .left("NODE", mayShrink: true), .left("STATE", mayShrink: true), .right("PODS LEFT"), .right("AGE"),
+            .left("ACTIVITY", mayShrink: true),
         ])
         // The table might have no room for all nodes. So give rows to failed nodes first, and then to the nodes in
         // progress.
@@ -54,7 +54,7 @@ struct RunProgressTable: Hashable, Sendable {
         if status.total > 0, status.task == nil || !nodes.isEmpty {
             lines += table.render(width: width, color: false).split(separator: "\n").map(String.init)
         }
-        if rows.count > maxRows { lines.append("and \(rows.dropFirst(maxRows).joined().count) more nodes") }
+        if rows.count > maxRows { lines.append("and \(rows.dropFirst(maxRows).joined().count) more") }
         // The terminal cannot redraw rows that have scrolled away, so the lines for the user replace the table's.
         let free = max(1, size.rows - 1)
         var shownNeeds = needs
@@ -105,9 +105,9 @@ struct RunProgressTable: Hashable, Sendable {
 
     private func waiting(_ now: Instant) -> [String] {
         if let wait = tracker.wait(at: now) {
-            return ["waiting (\(Self.age(wait.since, now)) so far): \(wait.reason)"]
+            return ["\(wait.reason) (\(Self.age(wait.since, now)) so far)"]
         }
-        return status.wait.map { ["waiting (\(Self.age($0.since, now)) so far): \($0.reason)"] } ?? []
+        return status.wait.map { ["\($0.reason) (\(Self.age($0.since, now)) so far)"] } ?? []
     }
 
     private func runningTask(_ now: Instant) -> [String] {

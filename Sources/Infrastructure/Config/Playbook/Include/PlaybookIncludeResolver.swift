@@ -74,13 +74,13 @@ final class PlaybookIncludeResolver {
         guard let text = localText ?? builtIn else {
             let nearest = SpellingSuggestion.nearest(to: name, in: BuiltInPlaybooks.paths + BuiltInPlaybooks.names)
             return node.reportProblem(
-                "`\(name)` not found next to the playbook or among the built-in files",
+                "`\(name)` was not found in the playbook's directory or among the built-in files",
                 fix: nearest.map { "did you mean `\($0)`?" } ?? "`evenkeel playbook list` shows the built-in files"
             )
         }
         guard PlaybookTextWithIncludes(text).included.isEmpty else {
             return node.reportProblem(
-                "`\(name)` is a plan's copy of a playbook and cannot be included",
+                "`\(name)` cannot be included, because it is a plan's saved copy of a playbook",
                 fix: "include the original file"
             )
         }
@@ -110,7 +110,7 @@ final class PlaybookIncludeResolver {
     private func functions(_ text: String, _ path: String, _ node: YAMLValueWithLocation) -> PlaybookShellLibrary? {
         guard text.utf8.count <= RemoteScriptRenderer.maxTextBytes, !text.utf8.contains(0) else {
             return node.reportProblem(
-                "`\(path)` is not a text file of at most \(RemoteScriptRenderer.maxTextBytes) bytes",
+                "`\(path)` is not a text file, or is larger than \(RemoteScriptRenderer.maxTextBytes) bytes",
                 fix: "check the file, or split it"
             )
         }

@@ -162,10 +162,11 @@ package enum PlaybookScriptError: Error, Hashable, Sendable, CustomStringConvert
 
     package var description: String {
         switch self {
-        case .badName(let name): "\(name) is not a valid environment variable name: use letters, digits and underscores"
+        case .badName(let name):
+            "`\(name)` is not a valid environment variable name: use letters, digits and underscores"
         case .containsNUL(let what): "the \(what) contains a NUL character, which a shell cannot handle: remove it"
         case .tooLong(let what, let bytes):
-            "the \(what) is \(bytes) bytes, over the limit of \(RemoteScriptRenderer.maxTextBytes): move most of it to a file on the node"
+            "the \(what) is \(bytes) bytes, over the \(RemoteScriptRenderer.maxTextBytes)-byte limit: move most of the content to a file on the node"
         }
     }
 }

@@ -14,7 +14,6 @@ extension FakeKubernetes {
         {
             try throwForbidden("practice", request, route)
         }
-        if let start = faults.rbacLoadedAt, now < start { try throwForbidden("practice", request, route) }
     }
 
     private func throwForbidden(

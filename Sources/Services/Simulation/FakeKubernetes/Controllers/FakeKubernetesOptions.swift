@@ -85,8 +85,6 @@ package struct FakeAPIFaults: Sendable {
     /// How many more requests get the 429 response of an overloaded server. If nil, all requests get it until
     /// `overloadRetryAfter` is cleared.
     package var overloadedRequests: Int?
-    /// Until this time, every user gets a 403, as from a server that has just started.
-    package var rbacLoadedAt: Instant?
     /// True if clients are not allowed to create pods.
     package var forbidsPodCreation = false
     /// The namespaces in which clients are not allowed to create pods.

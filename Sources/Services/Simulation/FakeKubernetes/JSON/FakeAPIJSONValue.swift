@@ -106,7 +106,6 @@ extension FakeAPIJSONValue: ExpressibleByStringLiteral, ExpressibleByStringInter
     }
 
     package init(_ value: Int) { self = .integer(Int64(value)) }
-    package init(_ value: String) { self = .string(value) }
 
     /// Creates an object of strings, sorted by key.
     package init(_ values: [String: String]) {

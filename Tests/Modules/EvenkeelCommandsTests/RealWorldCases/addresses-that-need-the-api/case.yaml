@@ -3,4 +3,4 @@ situation: The cluster has one server, and a worker holds kube-vip's Lease for t
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     findings: [lease-holder w-2]
-    says: [external traffic stops]
+    says: [any IP address that the Lease holder announces will be unreachable from outside]

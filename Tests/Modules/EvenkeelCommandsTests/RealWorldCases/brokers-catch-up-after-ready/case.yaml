@@ -4,6 +4,6 @@ runs:
     blocked: []
     apart: [w-1, w-2, w-3]
     findings: [ready-not-recovered]
-    says: ["Ready pod of KafkaCluster data/events as recovered"]
+    says: ["health of KafkaCluster data/events, so the run continues as soon as each pod is Ready"]
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane'
     says: ["gates: [{name: events"]

@@ -3,6 +3,6 @@ situation: >-
   only call a folder "data".
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz
-    says: ["victoria loses the data in /vm,", "tempo loses the data in /srv/traces,"]
+    says: ["victoria will lose the data in /vm,", "tempo will lose the data in /srv/traces,"]
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     noFindings: ["empty-directory edge/traefik", "empty-directory shop/api"]

@@ -4,5 +4,5 @@ situation: >-
   copies.
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane'
-    says: ["stack-grafana loses the data in /var/lib/grafana", "prometheus-stack loses the data in /prometheus"]
+    says: ["stack-grafana will lose the data in /var/lib/grafana", "prometheus-stack will lose the data in /prometheus"]
     neverSays: ["/helm-working-dir", "/shared", "/home/argocd"]

@@ -4,4 +4,4 @@ runs:
   - run: evenkeel plan maintenance --max-out 3 --selector '!node-role.kubernetes.io/control-plane' --snapshot cluster.json.gz --output json
     blocked: []
     noFindings: [lost-majority]
-    says: [tenant-blue/etcd uses 3 of 3, '"rounds" : 3']
+    says: ["tenant-blue/etcd: 3 of 3 allowed evictions used", '"rounds" : 3']

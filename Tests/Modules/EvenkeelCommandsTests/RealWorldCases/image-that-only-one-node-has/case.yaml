@@ -6,7 +6,7 @@ runs:
     blocked: [w-1]
     findings: [image-unavailable tracker/tracker-postgresql]
     noFindings: [job-running]
-    says: ["postgresql:15.3.0-debian-11-r0", ImagePullBackOff, "copy the image to w-2, w-3"]
+    says: ["postgresql:15.3.0-debian-11-r0", ImagePullBackOff, "preload the image on the nodes that the pod may move to (w-2, w-3"]
   - run: >-
       evenkeel snapshot --snapshot cluster.json.gz -o small.json.gz &&
       evenkeel plan maintenance --selector '!node-role.kubernetes.io/control-plane' --snapshot small.json.gz --output json
@@ -16,7 +16,7 @@ runs:
       --waive 'image-unavailable tracker/tracker-postgresql until 2099-01-01: it may be down with its node'
     planned: [w-1, w-2, w-3]
     warnings: [image-unavailable tracker/tracker-postgresql]
-    says: [stays on w-1]
+    says: [will stay on w-1]
   - run: >-
       evenkeel plan maintenance --node w-1 --snapshot cluster.json.gz --playbook os-patch --save plan.json
       --waive 'image-unavailable tracker/tracker-postgresql until 2099-01-01: it may be down with its node' >/dev/null &&
@@ -38,4 +38,4 @@ runs:
   - run: evenkeel plan maintenance --selector '!node-role.kubernetes.io/control-plane' --snapshot registry-is-gone.json.gz --output json
     blocked: []
     findings: ["image-unavailable suite/licence"]
-    says: ["its registry installer.site.example:5000 may be down"]
+    says: ["pulls from its registry, installer.site.example:5000, are failing"]

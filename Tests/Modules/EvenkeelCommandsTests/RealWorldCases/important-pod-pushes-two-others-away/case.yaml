@@ -6,4 +6,4 @@ runs:
   - run: evenkeel plan maintenance --selector '!node-role.kubernetes.io/control-plane' --snapshot cluster.json.gz --output json
     findings: [no-room pay/gateway, preemption pay/ledger]
     says: [shop/web]
-    neverSays: [1 of 2 pods]
+    neverSays: [1 of that workload's 2 pods]

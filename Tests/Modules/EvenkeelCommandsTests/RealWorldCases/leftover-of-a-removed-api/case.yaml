@@ -5,5 +5,5 @@ runs:
     planned: [cp-1, w-1, w-2, w-3]
     blocked: []
     findings: [removed-api]
-    says: [FlowSchema dns-solver, flowcontrol.apiserver.k8s.io/v1 before]
+    says: [FlowSchema dns-solver, "use this API to flowcontrol.apiserver.k8s.io/v1\""]
     neverSays: [FlowSchema catch-all, FlowSchema probes, FlowSchema system]

@@ -8,4 +8,4 @@ runs:
     blocked: [w-2]
     findings: [eviction-forbidden ledger/books-db]
     says: [nodeSelector]
-    neverSays: [cannot run on any other node]
+    neverSays: [cannot run on any other node, has no node left to move to]

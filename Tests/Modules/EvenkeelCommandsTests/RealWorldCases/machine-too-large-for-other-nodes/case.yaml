@@ -5,4 +5,4 @@ runs:
     planned: ["w-2", "w-3"]
     blocked: ["w-1"]
     findings: ["no-room w-1"]
-    says: ["only move the virtual machine by live migration"]
+    says: ["KubeVirt keeps the virtual machine running until it can be live-migrated"]

@@ -10,7 +10,7 @@ runs:
     blocked: ["w-1"]
     says:
       - "without the required label licence=erp"
-      - "only move the virtual machine by live migration"
+      - "KubeVirt keeps the virtual machine running until it can be live-migrated"
       - "label another node with licence=erp"
     neverSays: ["kubevirt.io/schedulable=true"]
   - run: >-

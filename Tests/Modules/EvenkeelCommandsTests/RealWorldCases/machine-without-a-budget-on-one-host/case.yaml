@@ -5,7 +5,7 @@ runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     planned: ["w-2", "w-3"]
     blocked: ["w-1"]
-    says: ["waive this obstacle if the VM has a different evictionStrategy"]
+    says: ["if it uses another evictionStrategy, waive this obstacle"]
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --waive 'pinned-pod vms/crm until 2099-01-01: tonight'
       --output json

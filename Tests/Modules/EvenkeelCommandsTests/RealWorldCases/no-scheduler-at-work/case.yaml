@@ -2,4 +2,4 @@ situation: "Kubernetes has no scheduler: it crashes on all control-plane nodes. 
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     blocked: ["w-1", "w-2", "w-3"]
-    says: ["no pod of kube-scheduler is Ready"]
+    says: ["no kube-scheduler pod is Ready"]

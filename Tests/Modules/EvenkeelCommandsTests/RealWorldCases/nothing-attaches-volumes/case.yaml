@@ -2,4 +2,4 @@ situation: "The controller of the EBS driver crashes. A database that moves woul
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --server-version 1.34.2 --output json
     findings: ["eviction-forbidden crm/postgres"]
-    says: ["the volume of crm/data-postgres-0 cannot be attached"]
+    says: ["the volume of PVC crm/data-postgres-0 cannot be attached"]

@@ -2,7 +2,7 @@ situation: >-
   One of three Consul servers is broken, and so is one of three web servers. Only the web servers need no majority.
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz
-    says: ["Do not waive mesh/consul if", "--waive \"spent-budget shop/web"]
+    says: ["Do not waive the obstacles for mesh/consul if", "--waive \"spent-budget shop/web"]
     neverSays: ["--waive \"spent-budget mesh"]
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --waive 'spent-budget mesh/consul until 2099-01-01:

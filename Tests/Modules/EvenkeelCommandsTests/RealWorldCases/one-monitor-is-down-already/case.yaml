@@ -4,7 +4,7 @@ situation: >-
   monitor.
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane'
-    says: ["Do not waive rook-ceph/rook-ceph-mon-pdb", "rook-ceph-mon-c"]
+    says: ["Do not waive the obstacles for rook-ceph/rook-ceph-mon-pdb", "rook-ceph-mon-c"]
     neverSays: ["--waive"]
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane'

@@ -9,7 +9,7 @@ runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --no-start-first | grep -m 1 -o 'dns-outage\|ingress-outage\|single-replica'
     says: [dns-outage]
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --no-start-first | tr -s ' \n' ' '
-    says: [fails for every workload, all external traffic stops, --start-first]
+    says: [will fail for every workload, all external traffic will stop, --start-first]
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     planned: [cp-1, cp-2, cp-3]
     warnings: []

@@ -3,4 +3,4 @@ runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --no-start-first --output json
     findings: [ingress-outage kube-system/ingress-nginx-controller, single-replica apps/blog, single-replica apps/chat]
     noFindings: [ingress-outage apps/blog, dns-outage apps/chat]
-    says: [all external traffic stops]
+    says: [all external traffic will stop]

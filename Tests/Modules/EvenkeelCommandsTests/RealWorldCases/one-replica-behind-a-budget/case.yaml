@@ -3,5 +3,5 @@ situation: "One database pod has a volume, and a PDB with minAvailable 1. A seco
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     blocked: ["w-2"]
-    says: ["a second replica would not share the volume's data"]
+    says: ["this workload's data cannot be shared with a second replica"]
     neverSays: ["scale up to"]

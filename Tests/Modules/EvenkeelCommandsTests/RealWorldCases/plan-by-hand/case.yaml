@@ -15,12 +15,12 @@ runs:
   - run: |
       sed '0,/"evenkeel\/v1",/s//"evenkeel\/v1"/' plan.json > mine.json; evenkeel plan show mine.json
     exit: 1
-    says: ["mine.json: line 3 is not valid JSON"]
+    says: ["mine.json: invalid JSON on line 3 ("]
   - run: |
       sed '1i // moved worker-2' plan.json > mine.json; evenkeel plan show mine.json
     exit: 1
-    says: ["mine.json: line 1 is not valid JSON"]
+    says: ["mine.json: invalid JSON on line 1 ("]
   - run: |
       sed 's/"service"/"servis"/' plan.json > mine.json; evenkeel plan show mine.json
     exit: 1
-    says: ['campaign.purpose is "servis", which is not upgrade, service or replace']
+    says: ['campaign.purpose has the invalid value "servis" (expected upgrade, service or replace)']

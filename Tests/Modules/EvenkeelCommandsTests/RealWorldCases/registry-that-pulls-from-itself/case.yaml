@@ -4,7 +4,7 @@ runs:
   - run: evenkeel plan maintenance --selector '!node-role.kubernetes.io/control-plane' --snapshot cluster.json.gz --output json
     blocked: [w-2]
     findings: [impossible-budget zarf/zarf-docker-registry, image-unavailable zarf/zarf-docker-registry]
-    says: [this registry hosts its own image, "copy the image to w-1, w-3"]
+    says: [comes from the registry that the pod itself runs, "preload the image on the nodes that the pod may move to (w-1, w-3"]
   - run: >-
       evenkeel plan maintenance --selector '!node-role.kubernetes.io/control-plane' --snapshot cluster.json.gz --output json
       --waive 'impossible-budget zarf/zarf-docker-registry until 2099-01-01: a minute is fine'

@@ -4,10 +4,10 @@ situation: >-
   and must give the same answer.
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz
-    says: ["gitea loses the data in /data,", "grafana loses the data in /var/lib/grafana,"]
+    says: ["gitea will lose the data in /data,", "grafana will lose the data in /var/lib/grafana,"]
     neverSays: ["/srv/www", "/var/query"]
   - run: >-
       evenkeel snapshot --snapshot cluster.json.gz --file again.json && evenkeel plan maintenance --snapshot
       again.json
-    says: ["gitea loses the data in /data,", "grafana loses the data in /var/lib/grafana,"]
+    says: ["gitea will lose the data in /data,", "grafana will lose the data in /var/lib/grafana,"]
     neverSays: ["/srv/www", "/var/query"]

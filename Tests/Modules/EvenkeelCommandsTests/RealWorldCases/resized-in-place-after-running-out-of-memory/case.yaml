@@ -4,4 +4,4 @@ runs:
   - run: evenkeel plan maintenance --selector '!node-role.kubernetes.io/control-plane' --snapshot cluster.json.gz --output json
     blocked: []
     findings: ["smaller-pod search/index-0"]
-    says: ["has 8 GiB of memory, but gets 2 GiB"]
+    says: ["has 8 GiB of memory, but its replacement would get 2 GiB"]

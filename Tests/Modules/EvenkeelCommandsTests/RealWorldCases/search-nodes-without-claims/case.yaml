@@ -5,7 +5,7 @@ runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     exit: 3
     blocked: ["w-1", "w-2", "w-3"]
-    says: ["find/solr loses the data in /var/solr/data,"]
+    says: ["find/solr will lose the data in /var/solr/data,"]
     neverSays: ["lib,"]
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --waive 'empty-directory find/solr until 2099-01-01:

@@ -5,4 +5,4 @@ runs:
     planned: [w-1, w-2]
     blocked: [g-1, g-2, g-3]
     findings: [no-room models/llm-b]
-    says: ["it cannot wait for g-2: its replacement pod requests more than that node has"]
+    says: ["it also cannot be rescheduled onto g-2, because its replacement pod requests more resources than that node has"]

@@ -9,7 +9,7 @@ runs:
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --waive 'impossible-budget ledger until 2099-01-01:
       tonight'
-    says: ["for ledger matches no obstacle", "pay/ledger`"]
+    says: ["for ledger has no effect", "pay/ledger`"]
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --selector pool=gpu
     exit: 64
     says: ["--selector pool=gpu: matches no node"]

@@ -2,7 +2,7 @@ situation: >-
   Five members of ClickHouse Keeper are a StatefulSet each, and two are broken.
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz
-    says: ["Do not waive olap/keeper"]
+    says: ["Do not waive the obstacles for olap/keeper"]
     neverSays: ["--waive"]
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --waive 'spent-budget olap/keeper until 2099-01-01:

@@ -4,5 +4,5 @@ runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     exit: 3
     blocked: ["w-1", "w-2", "w-3"]
-    says: ["allow 2 unavailable, in the ScyllaCluster main that manages the PDB"]
+    says: ["allow 2 unavailable at a time (make the change in the ScyllaCluster resource main, which manages the PDB)"]
     neverSays: ["kubectl"]

@@ -7,5 +7,5 @@ runs:
       --output json
     exit: 3
     blocked: ["w-1", "w-2", "w-3"]
-    says: ["allow 2 unavailable, in the ClickHouseInstallation events that manages the PDB"]
+    says: ["allow 2 unavailable at a time (make the change in the ClickHouseInstallation resource events, which manages the PDB)"]
     neverSays: ["kubectl"]

@@ -3,4 +3,4 @@ situation: A server fetches its pages by a gitRepo volume. From 1.36 on, nobody 
 runs:
   - run: evenkeel plan upgrade --to 1.36.1 --snapshot cluster.json.gz --output json
     findings: [removed-volume]
-    says: [docs/handbook, gitRepo, 1.36 does not mount]
+    says: [docs/handbook, gitRepo, 1.36 cannot mount]

@@ -5,7 +5,7 @@ runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --output json
     planned: ["w-2", "w-3"]
     blocked: ["w-1"]
-    says: ["exclude the pod's own namespace"]
+    says: ["exclude the pod's namespace"]
   - run: >-
       evenkeel plan maintenance --snapshot cluster.json.gz --waive 'eviction-forbidden policy/judge until 2099-01-01:
       tonight' --waive 'pinned-pod policy/judge until 2099-01-01: tonight' --output json

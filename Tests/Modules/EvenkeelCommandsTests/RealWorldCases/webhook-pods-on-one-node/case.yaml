@@ -2,4 +2,4 @@ situation: "Both pods that answer a webhook for all new pods are tied to one nod
 runs:
   - run: evenkeel plan maintenance --snapshot cluster.json.gz --selector '!node-role.kubernetes.io/control-plane' --output json
     blocked: ["w-1"]
-    says: ["exclude the pod's own namespace from the webhook"]
+    says: ["exclude the pod's namespace from the webhook"]

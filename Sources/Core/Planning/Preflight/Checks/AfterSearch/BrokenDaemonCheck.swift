@@ -28,7 +28,7 @@ struct BrokenDaemonCheck: PreflightCheck {
                     severity: .warning,
                     workload: workload,
                     message: "\(workload) is already failing on \(shown), so pods that depend on it may fail there",
-                    fix: "resolve that first, unless this maintenance is meant to repair it"
+                    fix: "repair the DaemonSet first, unless that is the purpose of this maintenance"
                 )
             )
         }

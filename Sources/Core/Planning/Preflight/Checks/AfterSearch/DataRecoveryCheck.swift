@@ -24,9 +24,12 @@ struct DataRecoveryCheck: PreflightCheck {
                 rule: .readyNotRecovered,
                 severity: .warning,
                 workload: cluster.pods[members[0]].workload,
-                message: "the plan treats a Ready pod of \(names) as recovered, but its data may not be in sync yet",
-                fix: "allow the run to read the workload's health (docs/rbac-owner-health.yaml), or add a gate to the "
-                    + "config: \(gate)"
+                message: """
+                    Evenkeel cannot read the health of \(names), so the run continues as soon as each pod is Ready, \
+                    even if its data is still syncing
+                    """,
+                fix: "grant read access with docs/rbac-owner-health.yaml, or copy this health check into the config: "
+                    + "\(gate)"
             )
         )
         return result
@@ -45,8 +48,8 @@ struct DataRecoveryCheck: PreflightCheck {
                 severity: .warning,
                 node: node,
                 message:
-                    "the data of \(cell.object)\(others) is currently unhealthy (\(cell.value)): \(node) may hold the last copy",
-                fix: "resolve that first, unless this maintenance is meant to repair it"
+                    "the data of \(cell.object)\(others) is not healthy (status \(cell.value)), and \(node) may hold the last good copy",
+                fix: "wait for the data to recover first, unless this maintenance is meant to repair it"
             )
         }
     }
@@ -65,8 +68,14 @@ struct DataRecoveryCheck: PreflightCheck {
             rule: .readyNotRecovered,
             severity: .note,
             workload: first,
-            message: "no operator reports the recovery of \(first)\(others), so a Ready pod counts as recovered",
-            fix: "if its pods become Ready before their data is in sync, add a gate to the config"
+            message: """
+                no operator reports the recovery status of \(first)\(others), so each pod counts as recovered once it \
+                is Ready
+                """,
+            fix: """
+                if the pods become Ready before their data is in sync, add a gate to the config that waits for the \
+                sync
+                """
         )
     }
 }

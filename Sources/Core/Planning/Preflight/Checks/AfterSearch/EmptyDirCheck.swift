@@ -33,11 +33,12 @@ struct EmptyDirCheck: PreflightCheck {
             message:
                 "\(count, wording.pod) of \(workload) \(count == 1 ? "keeps" : "keep") data in \(wording.scratch); "
                 + "that data is deleted with the \(wording.pod)",
-            fix: "make sure it is scratch data, or use a persistent volume"
+            fix: "make sure that the data is disposable, or use a persistent volume"
         )
         guard let folder = pod.emptyDirFolder else { return finding }
         let content: LocalizableMessage = folder.content == .unknown ? "files" : "data"
-        finding.problem = "\(workload) loses the \(content) in \(folder.path), because that directory is an emptyDir"
+        finding.problem =
+            "\(workload) will lose the \(content) in \(folder.path), because that directory is an emptyDir"
         finding.advice = "back that directory with a PersistentVolumeClaim, or save what you need first"
         return finding
     }

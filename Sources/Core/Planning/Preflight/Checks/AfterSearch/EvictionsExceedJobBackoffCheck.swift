@@ -27,8 +27,8 @@ struct EvictionsExceedJobBackoffCheck: PreflightCheck {
     ) {
         let name = "\(job.namespace)/\(job.name)"
         let message: LocalizableMessage =
-            "Job \(name) allows only \(failures.remaining, "more failure") (backoffLimit \(failures.limit)), but this "
-            + "plan needs \(moves.count, "eviction") of its pods"
+            "Job \(name) tolerates only \(failures.remaining, "more failure") (backoffLimit \(failures.limit)), but "
+            + "this plan requires \(moves.count, "eviction") of its pods"
         let fix = context.backoffLimitFix(for: job, failures, evictions: moves.count)
         if let move = moves.first, moves.allSatisfy({ isWaived(pod: $0.pod) }) {
             // Report a blocking finding even if the user has accepted these evictions. `PreflightReport` then turns it
@@ -76,10 +76,10 @@ struct EvictionsExceedJobBackoffCheck: PreflightCheck {
                     pod: context.indexed.pod(pod).id,
                     workload: job,
                     message:
-                        "\(context.indexed.pod(pod).id): its Job index would fail permanently, because the index "
-                        + "allows only \(failuresLeft, "more failure") (backoffLimitPerIndex) and this plan needs "
-                        + "\(count, "eviction")",
-                    fix: "use --jobs wait:DURATION"
+                        "Job pod \(context.indexed.pod(pod).id) is allowed only \(failuresLeft, "more failure") by "
+                        + "backoffLimitPerIndex, but this plan requires \(count, "eviction"), so its index would "
+                        + "fail permanently",
+                    fix: "let the drain wait for the Job with --jobs wait:DURATION"
                 )
             )
         }

@@ -21,7 +21,7 @@ struct ImageAvailabilityCheck: PreflightCheck {
                     severity: .warning,
                     pod: context.indexed.pod(pod).id,
                     workload: id,
-                    message: "\(id) may fail to restart: \(why)",
+                    message: "\(id) may fail to restart, because \(why)",
                     fix: fix
                 )
             )

@@ -27,12 +27,12 @@ struct JobRestartCheck: PreflightCheck {
         case .evict:
             (message, fix) = (
                 "\(subject): " + wording.translate("an eviction restarts the work from scratch"),
-                "wait for the Jobs to finish, or have the drain wait: --jobs wait:30m"
+                "wait for the Jobs to finish, or let the drain wait for them: --jobs wait:30m"
             )
         case .wait(let timeout):
             (message, fix) = (
                 "\(subject): \(context.jobWaitText(timeout: timeout))",
-                "nothing to do if the Jobs finish in time"
+                "no action is needed if the Jobs finish in time"
             )
         case .never: return result
         }
@@ -56,9 +56,9 @@ struct JobRestartCheck: PreflightCheck {
                 severity: .warning,
                 workload: group,
                 message: use.nodes.count > use.left
-                    ? "each drain restarts all of \(group), which has too few restarts left for \(use.nodes.count, "node")"
-                    : "each drain restarts all of \(group)",
-                fix: "wait for the Jobs to finish, or have the drain wait: --jobs wait:30m"
+                    ? "each drain restarts the whole \(group), which does not have enough restarts left for draining \(use.nodes.count, "node")"
+                    : "each drain restarts the whole \(group)",
+                fix: "wait for the Jobs to finish, or let the drain wait for them: --jobs wait:30m"
             )
         }
     }

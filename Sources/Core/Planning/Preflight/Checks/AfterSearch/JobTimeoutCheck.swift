@@ -26,7 +26,7 @@ struct JobTimeoutCheck: PreflightCheck {
                         pod: id,
                         workload: job,
                         message: "\(id): \(context.jobWaitText(timeout: timeout)): \(harm)",
-                        fix: "plan again once the Job finishes, or give it more time with --jobs wait:DURATION"
+                        fix: "plan again once the Job finishes, or wait longer with --jobs wait:DURATION"
                     )
                 )
             }
@@ -37,7 +37,9 @@ struct JobTimeoutCheck: PreflightCheck {
     /// Describes the harm that evicting this Job pod would cause. Nil if the eviction is harmless.
     private func harm(byEvicting pod: Int, _ risks: EvictionRiskFinder) -> LocalizableMessage? {
         if let failures = context.jobFailures(of: pod)?.failures, failures.remaining == 0 {
-            return "its Job would fail permanently, as it has no retries left (backoffLimit \(failures.limit))"
+            return """
+                that would fail this Job permanently, because it has no retries left (backoffLimit \(failures.limit))
+                """
         }
         for case .forbidden(let why, _) in risks.risks(of: context.indexed.pod(pod)) { return why }
         let budget = cluster.budgets.indices.first {

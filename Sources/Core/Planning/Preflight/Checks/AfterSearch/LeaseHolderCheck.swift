@@ -18,9 +18,9 @@ struct LeaseHolderCheck: PreflightCheck {
             let leases = held.map { Self.text(ofLease: $0.key) }.joined(separator: ", ")
             if let onlyServer {
                 let message: LocalizableMessage =
-                    "\(node) loses Lease \(leases) while the API server on \(onlyServer) is down; if that node "
-                    + "announces an IP address, external traffic stops"
-                let fix: LocalizableMessage = "accept the outage, and schedule it off-peak"
+                    "\(node) cannot renew Lease \(leases) while the API server on \(onlyServer) is down, so any IP "
+                    + "address that the Lease holder announces will be unreachable from outside"
+                let fix: LocalizableMessage = "schedule the run off-peak"
                 result.add(Finding(rule: .leaseHolder, severity: .warning, node: node, message: message, fix: fix))
             } else if planned.contains(node) {
                 result.add(
@@ -29,7 +29,7 @@ struct LeaseHolderCheck: PreflightCheck {
                         severity: context.indexed.controlPlane.contains(node) ? .warning : .note,
                         node: node,
                         message:
-                            "\(node) holds Lease \(leases), so the holder's role, such as a floating IP, must fail over when the node goes down",
+                            "\(node) holds Lease \(leases), so whatever that Lease controls, such as a floating IP, must fail over when the node goes down",
                         fix: "test failover to another node first"
                     )
                 )
@@ -43,8 +43,11 @@ struct LeaseHolderCheck: PreflightCheck {
                     severity: .note,
                     node: onlyServer,
                     message:
-                        "while the API server on \(onlyServer) is down, the holders of these Leases stop: \(leases)",
-                    fix: "accept the outage, and schedule it off-peak"
+                        """
+                        while the API server on \(onlyServer) is down, controllers will pause, because they cannot \
+                        renew these leader Leases: \(leases)
+                        """,
+                    fix: "schedule the run off-peak"
                 )
             )
         }

@@ -25,7 +25,7 @@ struct MovedImageTagCheck: PreflightCheck {
                         pod: pod.id,
                         workload: workload,
                         message:
-                            "\(pod.id) is stateful and may restart with a newer image: it pulls \(image.name) on every start",
+                            "\(pod.id) is stateful and may restart with a newer image, because it pulls \(image.name) on every start",
                         fix: "pin the image to its current digest"
                     )
                 )
@@ -46,7 +46,7 @@ struct MovedImageTagCheck: PreflightCheck {
                         pod: pod.id,
                         workload: workload,
                         message:
-                            "\(pod.id) may restart with a different image: \(nodeName(other)) has \(image.name) with a different digest",
+                            "\(pod.id) may restart with a different image, because \(nodeName(other)) has a copy of \(image.name) with a different digest",
                         fix: "pin the image to its current digest"
                     )
                 )

@@ -25,8 +25,8 @@ struct NodeIPDependencyCheck: PreflightCheck {
                     severity: .warning,
                     node: node.name,
                     message:
-                        "\(first)\(others) can only be reached at the address of \(node.name), which is unavailable while that node is down",
-                    fix: "stop its clients during maintenance, or move it to another address first"
+                        "\(first)\(others) can be reached only at the address of \(node.name), and will be unavailable while that node is down",
+                    fix: "stop the clients during maintenance, or move the service to another address first"
                 )
             )
         }
@@ -56,11 +56,13 @@ struct NodeIPDependencyCheck: PreflightCheck {
             severity: .warning,
             node: node,
             message: returns
-                ? "\(node) is unreachable during maintenance, and is the only address in \(names)"
-                : "\(node) is being removed, but its address is in \(names)",
+                ? """
+                clients will lose access while \(node) is down, because its address is the only one listed in \(names)
+                """
+                : "\(node) is being removed, but its address is still configured in \(names)",
             fix: isServer && !returns
-                ? "update that setting and the nodes' kubeconfig files first, or nodes lose API access and none can join"
-                : "point that setting at an address that does not depend on this node"
+                ? "update that setting and the nodes' kubeconfig files first; otherwise existing nodes lose API access and new nodes cannot join"
+                : "replace that address with one that does not depend on this node"
         )
     }
 }

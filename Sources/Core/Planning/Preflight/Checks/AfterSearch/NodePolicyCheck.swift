@@ -20,7 +20,7 @@ struct NodePolicyCheck: PreflightCheck {
                         severity: .warning,
                         node: node,
                         message:
-                            "\(node) is the egress gateway for \(policy.name), so the policy's pods lose external access while \(node) is down",
+                            "\(node) is the egress gateway for \(policy.name), so the pods that this policy selects will lose external access while \(node) is down",
                         fix: "point the policy at another node first, or schedule this off-peak"
                     )
                 )
@@ -31,8 +31,8 @@ struct NodePolicyCheck: PreflightCheck {
                         rule: .externalMaintenance,
                         severity: .warning,
                         message:
-                            "\(policy.name) may delete or fence a machine that is NotReady for a few minutes, as during a reboot",
-                        fix: "pause it until the run ends: \(command)"
+                            "\(policy.name) may delete or fence a machine that is NotReady for a few minutes, which can happen during a reboot",
+                        fix: "pause remediation until the run ends: \(command)"
                     )
                 )
             }

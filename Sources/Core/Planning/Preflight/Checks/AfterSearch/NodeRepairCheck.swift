@@ -16,8 +16,10 @@ struct NodeRepairCheck: PreflightCheck {
                 Finding(
                     rule: .externalMaintenance,
                     severity: .warning,
-                    message: "\(manager.name) manages \(count, "node"), and its health check may delete a machine "
-                        + "that is NotReady for a few minutes, as during a reboot. Evenkeel cannot tell whether such a check is configured",
+                    message:
+                        "\(manager.name) manages \(count, "node") and, if it has a health check configured, may "
+                        + "delete a machine that is NotReady for a few minutes during a reboot. Evenkeel cannot "
+                        + "tell whether such a check exists",
                     fix: fix
                 )
             )

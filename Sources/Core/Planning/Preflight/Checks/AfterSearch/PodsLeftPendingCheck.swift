@@ -109,8 +109,8 @@ struct PodsLeftPendingCheck: PreflightCheck {
                         node: node,
                         rule: waiver.rule,
                         pod: id,
-                        message: "\(id) cannot be scheduled elsewhere and is down until \(nodeName(node)) is back",
-                        fix: "nothing to do while the waiver applies"
+                        message: "\(id) cannot be scheduled elsewhere and will be down until \(nodeName(node)) is back",
+                        fix: "no action is needed while the waiver applies"
                     )
                 )
             }
@@ -162,9 +162,11 @@ struct PodsLeftPendingCheck: PreflightCheck {
     }
 
     private func outageFix(for workload: WorkloadID, _ reason: UnschedulableReason) -> LocalizableMessage {
-        "schedule the outage off-peak; or \(reason.fix)"
+        "schedule the outage off-peak, or \(reason.fix)"
             + (startsPodsInOrder(workload)
-                ? ". Its pods start in order: if they wait for each other, set podManagementPolicy: Parallel"
+                ? """
+                . If this StatefulSet's pods need each other to become Ready, also set podManagementPolicy: Parallel
+                """
                 : "")
     }
 
@@ -182,9 +184,9 @@ struct PodsLeftPendingCheck: PreflightCheck {
         let home = nodeName(node)
         if pod.toleratesCordon {
             return
-                "the pod tolerates the cordon and returns immediately, so \(workload ?? "it") is down during maintenance of \(home)"
+                "because it tolerates the unschedulable taint, it will restart on the same node, so \(workload ?? "it") will be down while \(home) is in maintenance"
         }
-        let outcome: LocalizableMessage = workload.map { "and \($0) is down" } ?? "and is unavailable"
-        return "it waits for \(home) \(outcome) \(context.waitDuration(for: node))"
+        let outcome: LocalizableMessage = workload.map { "so \($0) will be down" } ?? "so it will be unavailable"
+        return "it must wait for \(home) to return, \(outcome) \(context.waitDuration(for: node))"
     }
 }

@@ -70,19 +70,19 @@ struct PreemptionCheck: PreflightCheck {
             healthy[id].map { all -> LocalizableMessage in
                 let waiting = wave.moves.filter { $0.from == $0.to }.map(\.pod)
                 let gone = (victims + waiting).count { context.indexed.pod($0).workload == id }
-                return ": as few as \(max(0, all - gone)) of \(all) pods may remain"
+                return ", leaving as few as \(max(0, all - gone)) of that workload's \(all) pods running"
             }
         }
-        let budgetNote: LocalizableMessage = preemption.protectedCount > 0 ? "; the PDB does not prevent this" : ""
+        let budgetNote: LocalizableMessage = preemption.protectedCount > 0 ? "; PDBs do not prevent preemption" : ""
         return Finding(
             rule: .preemption,
             severity: .warning,
             node: home,
             pod: pod.id,
             message:
-                "\(pod.id) may preempt \(victimName) on \(nodeName(preemption.node)) while \(home) is unavailable, "
-                + "because it has a higher priority\(remaining ?? "")\(budgetNote)",
-            fix: "no action is needed if the priorities are intended; otherwise add a node with capacity for \(pod.id)"
+                "\(pod.id) may preempt the lower-priority \(victimName) on \(nodeName(preemption.node)) while \(home) "
+                + "is unavailable\(remaining ?? "")\(budgetNote)",
+            fix: "if this is not intended, add a node with capacity for \(pod.id)"
         )
     }
 }

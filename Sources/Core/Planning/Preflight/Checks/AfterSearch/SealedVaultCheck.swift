@@ -26,8 +26,8 @@ struct SealedVaultCheck: PreflightCheck {
                     pod: pod.id,
                     workload: id,
                     message:
-                        "\(id) restarts sealed unless auto-unseal is configured: a new pod is not Ready until someone "
-                        + "unseals it",
+                        "\(id) will be sealed after a restart unless auto-unseal is configured, and a new pod is not "
+                        + "Ready until someone unseals it",
                     fix: "have the unseal keys ready, and unseal each new pod: \(command: command)"
                 )
             )

@@ -21,7 +21,7 @@ struct ServiceOfOnePodCheck: PreflightCheck {
                     pod: id,
                     workload: pod.workload,
                     message:
-                        "Service \(service.id) selects only \(id), so it is down until that pod is back or another takes over its role",
+                        "Service \(service.id) selects only \(id), so the Service will be down until that pod is back or another pod takes over its role",
                     fix: "accept the outage, and schedule it off-peak"
                 )
             )

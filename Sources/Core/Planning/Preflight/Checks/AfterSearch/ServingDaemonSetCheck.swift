@@ -53,8 +53,9 @@ struct ServingDaemonSetCheck: PreflightCheck {
             rule: .dataCopies,
             severity: cluster.hasGateBeforeWaves ? .note : .warning,
             workload: daemons.workloads.min(),
-            message: "\(daemons.name) stores data replicas on \(nodeCount, "node"), so they are drained one at a "
-                + "time; the plan cannot tell when the replicas are back in sync",
+            message:
+                "\(daemons.name) stores data replicas on \(nodeCount, "node"), so those nodes are drained one at a "
+                + "time; Evenkeel cannot tell when the replicas are back in sync",
             fix: "add a gate to the config that passes once the replicas are in sync: \(gate)"
         )
     }
@@ -65,7 +66,7 @@ struct ServingDaemonSetCheck: PreflightCheck {
             severity: .warning,
             node: node,
             message: "\(node) is being removed, along with the data replicas that \(system) stores there",
-            fix: "move these replicas first, or let them rebuild before removing the next node"
+            fix: "move these replicas first, or wait for them to rebuild before removing the next node"
         )
     }
 
@@ -89,8 +90,9 @@ struct ServingDaemonSetCheck: PreflightCheck {
             rule: .entryPoint,
             severity: .warning,
             workload: entryPoint.workload,
-            message: "\(entryPoint.workload) receives external traffic on \(places) until the node goes down: "
-                + "requests then fail until the load balancer notices",
+            message:
+                "\(entryPoint.workload) receives external traffic on \(places), so requests to a node that goes down "
+                + "will fail until the load balancer detects the failure",
             fix: "deregister each node from the load balancer first: set the `out` and `in` commands under `balancer` "
                 + "in the config\(label)"
         )

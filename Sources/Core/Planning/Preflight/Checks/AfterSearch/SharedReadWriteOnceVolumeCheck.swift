@@ -56,8 +56,8 @@ struct SharedReadWriteOnceVolumeCheck: PreflightCheck {
             pod: first.id,
             workload: first.workload,
             message:
-                "\(first.id) and \(others) share PVC \(claim), which attaches to only one node: if they are scheduled "
-                + "on different nodes, one of them never starts",
+                "\(first.id) and \(others) share PVC \(claim), which can attach to only one node; if they are "
+                + "rescheduled onto different nodes, at least one pod will fail to start",
             fix: "co-locate them with a required podAffinity (topologyKey kubernetes.io/hostname)"
         )
     }

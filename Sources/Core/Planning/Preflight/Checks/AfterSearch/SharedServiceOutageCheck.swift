@@ -64,7 +64,8 @@ struct SharedServiceOutageCheck: PreflightCheck {
             guard healthy.count == 1, service.kind != .ingress else { return nil }
             return Outage(
                 pod: pod,
-                moment: "while \(nodeName(node)) is unavailable, \(context.outageDuration(on: node, isEvicted: false))",
+                moment:
+                    "while \(nodeName(node)) is unavailable (\(context.outageDuration(on: node, isEvicted: false)))",
                 fix: "schedule the outage off-peak, or run a replica on a second node"
             )
         }
@@ -75,8 +76,8 @@ struct SharedServiceOutageCheck: PreflightCheck {
         return Outage(
             pod: pod,
             moment: allWait
-                ? "while \(nodeName(node)) is unavailable, \(context.waitDuration(for: node))"
-                : "while \(pod.id) moves",
+                ? "while \(nodeName(node)) is unavailable (\(context.waitDuration(for: node)))"
+                : "while \(pod.id) is being rescheduled",
             fix: allWait
                 ? "accept the outage, and schedule it off-peak"
                 : context.singlePodFix(for: pod)
@@ -91,15 +92,18 @@ struct SharedServiceOutageCheck: PreflightCheck {
     ) -> LocalizableMessage {
         switch service.kind {
         case .dns:
-            return "\(server) is the only DNS server: \(moment), name resolution fails for every workload"
+            return "\(server) is the only DNS server, so \(moment), name resolution will fail for every workload"
         case .ingress where cluster.sharedServices.all.count(where: { $0.kind == .ingress }) == 1:
-            return "\(server) is the only ingress controller: \(moment), all external traffic stops"
+            return "\(server) is the only ingress controller, so \(moment), all external traffic will stop"
         case .ingress:
-            return "\(server) is an ingress controller: \(moment), all external traffic through it stops"
+            return "\(server) is an ingress controller, so \(moment), all external traffic through it will stop"
         case .registry:
-            return "\(server) serves the registry \(service.address): \(moment), image pulls fail for \(users)"
+            return "\(server) serves the registry \(service.address), so \(moment), image pulls will fail for \(users)"
         case .storage, .apiServer:
-            return "\(server) serves the volumes of \(users): \(moment), their pods lose storage access on all nodes"
+            return """
+                \(server) serves the volumes of \(users), so \(moment), the pods that use those volumes will lose \
+                storage access on all nodes
+                """
         }
     }
 
@@ -117,8 +121,8 @@ struct SharedServiceOutageCheck: PreflightCheck {
             severity: .warning,
             workload: server,
             message:
-                "\(server) has no healthy pods, and \(waiting) cannot move until it recovers, so the drain will wait",
-            fix: "get \(server) healthy first"
+                "\(server) has no healthy pods, and \(waiting) cannot be moved without it, so the drain will wait",
+            fix: "restore \(server) to health first"
         )
     }
 
@@ -140,7 +144,7 @@ struct SharedServiceOutageCheck: PreflightCheck {
             workload: service.users.min(),
             message: "the pods of \(Self.list(service.users.sorted())) reach the API only at \(service.address), so "
                 + "they lose API access while \(name) is down\(network)",
-            fix: "point these pods at an address that covers all API servers, such as a load balancer, in "
+            fix: "point these pods at an address that covers all API servers, such as a load balancer, using "
                 + "KUBERNETES_SERVICE_HOST or their arguments"
         )
     }

@@ -25,7 +25,8 @@ struct SingleNodeIngressCheck: PreflightCheck {
                     pod: service.pod.id,
                     workload: service.workload,
                     outage: context.outageDuration(on: node, isEvicted: false),
-                    message: "\(service.name) runs only on \(home), so it is down whenever that machine is",
+                    message:
+                        "\(service.name) runs only on \(home), so it will be down while that node is out of service",
                     fix: "schedule the outage off-peak, or run a replica on a second node"
                 )
             )

@@ -34,9 +34,9 @@ struct SingleReplicaCheck: PreflightCheck {
                     pod: pod.id,
                     workload: workload,
                     message: moveCounts[index, default: 1] > 1
-                        ? "\(workload) has 1 replica and goes down \(moveCounts[index, default: 1]) times, because "
-                            + "its pod moves to a node that is drained later"
-                        : "\(workload) has 1 replica and is down while \(pod.id) moves",
+                        ? "\(workload) has 1 replica and will go down \(moveCounts[index, default: 1]) times, "
+                            + "because its pod is rescheduled onto a node that is drained later"
+                        : "\(workload) has 1 replica and will be down while \(pod.id) is rescheduled",
                     fix: context.singlePodFix(for: pod)
                 )
             )

@@ -128,7 +128,7 @@ struct UndrainableNodeCheck: PreflightCheck {
                     state.relations.ruleSet(of: pod).affinityCounters.isEmpty
                     ? "topology spread" : "pod affinity"
                 let why: LocalizableMessage =
-                    ": the pod's \(rule) would prevent it from returning even once the node is back"
+                    ", because its \(rule) rules would keep it off that node"
                 reason.add((why, nil), waitingFor: nodeName(node))
             }
             return context.obstacle(
@@ -174,10 +174,11 @@ struct UndrainableNodeCheck: PreflightCheck {
             pod: id,
             subjects: [],
             message:
-                "a waiver lets \(id) wait for \(nodeName(node)), but \(budgetName) allows only \(allowed) unavailable "
-                + "at a time, so the other covered pods on that node could not be evicted until \(nodeName(node)) is back",
+                "a waiver lets \(id) stay Pending until \(nodeName(node)) is back, which uses up the disruption "
+                + "budget for \(budgetName) (at most \(allowed) unavailable) and blocks the eviction of that "
+                + "budget's other pods from \(nodeName(node))",
             fix:
-                "relax \(budgetName) to allow all of its pods on \(nodeName(node)) to be down, or scale them down during maintenance"
+                "relax the disruption budget for \(budgetName) to allow all of its pods on \(nodeName(node)) to be down, or scale them down during maintenance"
         )
     }
 
@@ -195,16 +196,19 @@ struct UndrainableNodeCheck: PreflightCheck {
             if podsDown <= maxDown || budget.toleratesNodeOutage { return }
             if case .component(let program)? = budget.operatorBlocker {
                 reason = (
-                    why: ": its operator would allow \(podsDown) to be down together, but \(program.reason)",
+                    why: """
+                    , because only its operator can allow \(podsDown) replicas to be down at once, and \
+                    \(program.reason)
+                    """,
                     fix: program.fix
                 )
                 return
             }
             let owner: LocalizableMessage =
-                budget.isDefault ? "Evenkeel's own limit for \(budget.name)" : "\(budget.name)"
+                budget.isDefault ? "Evenkeel's default budget for \(budget.name)" : "\(budget.name)"
             reason = (
                 why:
-                    ": \(owner) allows \(allowed) unavailable at a time, but \(podsDown) would be down as long as the node is",
+                    ", because \(owner) allows only \(allowed) unavailable at a time and \(podsDown) pods would be down",
                 fix: context.fixToAllow(podsDown: podsDown, under: budget, context.indexed.pod(pod).workload)
             )
         }

@@ -24,7 +24,8 @@ struct UnusedWaiverCheck: PreflightCheck {
                     subject: waiver.text,
                     message: "the \(waiver.rule.rawValue) waiver for \(waiver.subject) "
                         + (isExpired ? "expired on \(waiver.until)" : rejection ?? "matches no obstacle"),
-                    fix: isExpired && rejection == nil ? "renew it with a reason, or remove it" : "remove it"
+                    fix: isExpired && rejection == nil
+                        ? "renew the waiver with a reason, or remove it" : "remove the waiver"
                 )
             )
         }
@@ -50,8 +51,11 @@ struct UnusedWaiverCheck: PreflightCheck {
             rule: .expiredWaiver,
             severity: .warning,
             subject: waiver.text,
-            message: "the \(waiver.rule.rawValue) waiver for \(waiver.subject) matches no obstacle",
-            fix: "to match this plan's obstacle, start the waiver with `\(obstacle.rule.rawValue) \(subject)`"
+            message: """
+                the \(waiver.rule.rawValue) waiver for \(waiver.subject) has no effect, because it does not name the \
+                obstacle exactly
+                """,
+            fix: "change the start of the waiver to `\(obstacle.rule.rawValue) \(subject)`"
         )
     }
 
@@ -68,7 +72,10 @@ struct UnusedWaiverCheck: PreflightCheck {
     /// an effect.
     private func reasonToReject(_ waiver: Waiver) -> LocalizableMessage? {
         if !context.acceptsWaivers(for: waiver.rule) {
-            return "has no effect: a \(wording.pod) cannot wait for a node that is being removed"
+            return """
+                has no effect, because it lets a \(wording.pod) stay down until its node returns, and this node is \
+                being removed
+                """
         }
         let isUnwaivable = earlier.findings.contains { finding in
             guard finding.rule == waiver.rule, finding.severity == .obstacle, finding.subject == nil else {
@@ -77,6 +84,6 @@ struct UnusedWaiverCheck: PreflightCheck {
             let subjects = finding.pod.flatMap { cluster.pod($0) }?.waiverSubjects ?? []
             return subjects.contains(waiver.subject) || finding.node == waiver.subject
         }
-        return isUnwaivable ? "has no effect: this obstacle cannot be waived" : nil
+        return isUnwaivable ? "has no effect, because this obstacle cannot be waived" : nil
     }
 }

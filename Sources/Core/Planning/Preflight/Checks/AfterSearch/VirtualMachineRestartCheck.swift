@@ -28,8 +28,8 @@ struct VirtualMachineRestartCheck: PreflightCheck {
                     pod: first,
                     pods: unknown.count,
                     message:
-                        "could not read the evictionStrategy of \(unknown.count, "virtual machine"), such as the one "
-                        + "in \(first); if no strategy is set, an eviction shuts the VM down",
+                        "could not read the evictionStrategy of \(unknown.count, "virtual machine") (see pod \(first)); "
+                        + "if no strategy is set, an eviction shuts the VM down",
                     fix: "allow Evenkeel to list virtualmachineinstances (docs/rbac.yaml), or add them to the snapshot"
                 )
             )
@@ -46,10 +46,13 @@ struct VirtualMachineRestartCheck: PreflightCheck {
             pod: pod.id,
             workload: pod.workload,
             message:
-                "\(subject) is down while it moves, because KubeVirt restarts the VM elsewhere instead of migrating it",
+                """
+                \(subject) will be down while it moves, because KubeVirt restarts the VM on another node instead of \
+                live-migrating it
+                """,
             fix:
-                "accept the outage if the VM's runStrategy is Always or RerunOnFailure (otherwise the VM stays off); "
-                + "or use ReadWriteMany disks and evictionStrategy LiveMigrateIfPossible"
+                "use ReadWriteMany disks and evictionStrategy LiveMigrateIfPossible, or accept the outage (the VM "
+                + "restarts only if its runStrategy is Always or RerunOnFailure)"
         )
     }
 }

@@ -45,35 +45,37 @@ struct WebhookOutageCheck: PreflightCheck {
             : scope.contains(.pods)
                 ? "no pods can be created"
                 : coversPods
-                    ? "matching pods cannot be created" : "the API server rejects matching requests"
+                    ? "matching pods cannot be created" : "the API server will reject matching requests"
         let namespace = cluster.namespaces[pod.id.namespace, default: [:]]
         let coversOwnPod = webhooks.contains { $0.interceptsCreation(pod, inNamespaceWith: namespace) }
         // Remove duplicate names, because a validating and a mutating webhook often have the same name.
         let names = Set(webhooks.map(\.name)).sorted()
         let subject: LocalizableMessage =
-            names.count == 1 ? "the webhook \(names[0])" : "\(names.count) webhooks, such as \(names[0])"
+            names.count == 1 ? "the webhook \(names[0])" : "\(names.count) webhooks (including \(names[0]))"
         let others = cluster.pods.count { $0.id != pod.id && $0.isHealthy && webhooks[0].isServed(by: $0) }
         let servers: LocalizableMessage =
             others == 0 ? "only \(pod.id) serves" : "\(pod.id) and \(others, "other pod") serve"
-        let moment: LocalizableMessage = others == 0 ? "while it moves" : "while those pods wait for their node"
+        let moment: LocalizableMessage =
+            others == 0 ? "while that pod is being rescheduled" : "while those pods are down with their node"
         let deadlock: LocalizableMessage =
-            others > 0 && coversOwnPod ? ", and the webhook's pods cannot be recreated either" : ""
+            others > 0 && coversOwnPod
+            ? "; the webhook would also block its own replacement pods, which can cause a deadlock" : ""
         var finding = Finding(
             rule: .singleWebhookPod,
             severity: .warning,
             node: pod.node,
             pod: pod.id,
-            message: "\(servers) \(subject), which must stay available: \(moment), \(effect)\(deadlock)",
+            message: "\(servers) \(subject), so \(moment), \(effect)\(deadlock)",
             fix: (others > 0 ? "run one of the webhook's pods on another node, or " : "")
                 + (others > 0 || context.reasonAgainstSecondReplica(of: pod) != nil
                     ? "" : "add a second replica during maintenance if two can run at once, or ")
-                + (coversOwnPod ? "exclude the pod's own namespace from the webhook, or " : "")
+                + (coversOwnPod ? "exclude the namespace that the webhook runs in from its rules, or " : "")
                 + "schedule this off-peak"
         )
         // This finding replaces `single-replica`, so it must also say that the workload is down.
         guard others == 0, let workload = pod.workload else { return finding }
         finding.workload = workload
-        finding.problem = "\(workload) will be down; \(finding.problem)"
+        finding.problem = "\(workload) will be down, and \(finding.problem)"
         if cluster.startFirstOption(of: pod) != nil { finding.advice = context.singlePodFix(for: pod) }
         return finding
     }

@@ -7,7 +7,7 @@ struct BarePodCheck: PreflightCheck {
     let nodes: [Int]
 
     static let waitForEndFix: LocalizableMessage =
-        "have the drain cordon the node and wait for the pod to finish: --jobs wait:30m"
+        "let the drain cordon the node and wait for the pod to finish: --jobs wait:30m"
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
@@ -46,7 +46,7 @@ struct BarePodCheck: PreflightCheck {
             node: nodeName(node),
             pod: pod,
             message: "\(pod) has no controller, so the drain waits for it to finish and never evicts it",
-            fix: "set a --jobs wait long enough for the pod to finish; otherwise its node is not maintained"
+            fix: "set --jobs wait:DURATION long enough for the pod to finish; otherwise the node will be skipped"
         )
     }
 }

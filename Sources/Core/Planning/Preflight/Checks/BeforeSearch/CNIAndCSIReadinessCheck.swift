@@ -1,7 +1,7 @@
 import ClusterModel
 import PlanModel
 
-/// Warns about nodes whose network or storage agent is not Ready. The scheduler still assigns pods to such nodes.
+/// Warns about nodes whose network or storage agent is missing or not Ready. The scheduler still assigns pods to such nodes.
 struct CNIAndCSIReadinessCheck: PreflightCheck {
     let context: PreflightContext
 
@@ -17,7 +17,22 @@ struct CNIAndCSIReadinessCheck: PreflightCheck {
                     pod: pod.id,
                     message: "new pods may fail to start on \(node), because \(pod.id) is not Ready there",
                     fix:
-                        "wait until \(pod.id) is Ready, and fix it if it does not recover; or cordon \(node) until then"
+                        """
+                        wait for \(pod.id) to become Ready, or fix it if it does not recover; alternatively, cordon \
+                        \(node) until then
+                        """
+                )
+            )
+        }
+        for (node, plugin) in cluster.missingStoragePlugins where cluster.node(node)?.unschedulable == false {
+            result.add(
+                Finding(
+                    rule: .brokenDaemon,
+                    severity: .warning,
+                    node: node,
+                    workload: plugin,
+                    message: "new pods may fail to mount volumes on \(node), because \(plugin) has no pod there",
+                    fix: "check the DaemonSet's tolerations and node selector, or cordon \(node)"
                 )
             )
         }

@@ -58,13 +58,14 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         let unavailable = unavailableMembers(of: store, among: members, except: nodeName(node))
         let available = count - 1 - unavailable.count
         guard available < majority, let first = unavailable.first else { return nil }
-        let quorum: LocalizableMessage = voters < count ? "a majority of its \(voters) voters" : "a majority"
+        let quorum: LocalizableMessage = voters < count ? "with \(voters) voting members, quorum" : "quorum"
         return DrainObstacle(
             node: node,
             rule: .controlPlaneQuorum,
             message:
-                "without \(nodeName(node)), only \(available) of \(count) members of \(store) are available, and "
-                + "\(quorum) is \(majority): \(unavailable.map(\.why).joined(separator: "; "))",
+                "taking \(nodeName(node)) down would risk losing quorum, because only \(available) of \(count) "
+                + "\(store) members could be relied on (\(quorum) requires \(majority)): "
+                + "\(unavailable.map(\.why).joined(separator: "; "))",
             fix: first.fix,
             waiverLosesMajority: true
         )
@@ -79,7 +80,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
             node: node,
             rule: .controlPlaneQuorum,
             message:
-                "without \(nodeName(node)), no API server would be available: \(unavailable.map(\.why).joined(separator: "; "))",
+                "without \(nodeName(node)), no API server would be available, because \(unavailable.map(\.why).joined(separator: "; "))",
             fix: first.fix
         )
     }
@@ -97,8 +98,8 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
                 severity: .warning,
                 node: only,
                 message:
-                    "\(only) is the only node: maintenance takes its workloads down "
-                    + "\(context.outageDuration(on: node)), and the API may be unavailable meanwhile",
+                    "\(only) is the only node, so maintenance will take all workloads down "
+                    + "\(context.outageDuration(on: node)), and the API may be unavailable during that time",
                 fix: "announce the outage, and run Evenkeel outside this cluster"
             )
         }
@@ -109,7 +110,8 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
             rule: .controlPlaneQuorum,
             severity: .warning,
             node: nodeName(node),
-            message: "the cluster has \(count, kind): the API may be unavailable while \(nodeName(node)) is down",
+            message:
+                "the cluster has only \(count, kind), so the API may be unavailable while \(nodeName(node)) is down",
             fix: "run three \(kind)s, or plan for an API outage"
         )
     }
@@ -133,7 +135,7 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
     private func unavailability(of node: Node) -> UnavailableControlPlaneNode? {
         let isWaived = ActiveWaivers.externalRules.contains { context.waivers.waives($0, [node.name]) }
         if !node.ready {
-            return UnavailableControlPlaneNode(why: "\(node.name) is not Ready", fix: "fix \(node.name) first")
+            return UnavailableControlPlaneNode(why: "\(node.name) is not Ready", fix: "repair \(node.name) first")
         }
         if let maintenance = context.externalMaintenance[node.name], maintenance.takesNodeOut, !isWaived {
             let fix: LocalizableMessage = "wait until \(maintenance.agent) is done with \(node.name), then plan again"
@@ -142,10 +144,10 @@ struct ControlPlaneQuorumCheck: PreflightCheck {
         if node.unschedulable, node.cordonOwner == nil, !isWaived, context.waivers.ownCordon(of: node.name) == nil {
             let hint: LocalizableMessage =
                 context.externalMaintenance[node.name].map { ", and \($0.description(on: "it"))" } ?? ""
-            let why: LocalizableMessage = "someone has \(wording.cordoned) \(node.name)\(hint)"
+            let why: LocalizableMessage = "someone has \(wording.cordoned) \(node.name) and may take it down\(hint)"
             return UnavailableControlPlaneNode(
                 why: why,
-                fix: "find out who is responsible, and wait until they are done"
+                fix: "find out who is working on that node, and wait until they are done"
             )
         }
         return nil
@@ -171,7 +173,7 @@ extension UnavailableControlPlaneNode {
         switch health {
         case .healthy: return nil
         case .notReady(let pod):
-            self.init(why: "\(pod) is not Ready", fix: "fix \(pod) on \(node) first: check its logs")
+            self.init(why: "\(pod) is not Ready", fix: "repair \(pod) on \(node) first; start with the pod's logs")
         case .missing:
             self.init(
                 why: "\(node) has no \(component) pod, unlike its peers",
@@ -181,13 +183,13 @@ extension UnavailableControlPlaneNode {
             let condition = "\(EtcdMemberProblem.condition)=False, \(problem.rawValue)"
             if problem == .learner {
                 self.init(
-                    why: "the \(component) member on \(node) is still a non-voting learner (\(condition))",
-                    fix: "wait until it is promoted, then plan again"
+                    why: "the \(component) member on \(node) is still a non-voting learner and reports \(condition)",
+                    fix: "wait until the learner is promoted, then plan again"
                 )
             } else {
                 self.init(
                     why: "the \(component) member on \(node) is unhealthy (\(condition))",
-                    fix: "resolve that first: check the k3s or rke2-server logs on \(node)"
+                    fix: "repair the member first: check the k3s or rke2-server logs on \(node)"
                 )
             }
         }

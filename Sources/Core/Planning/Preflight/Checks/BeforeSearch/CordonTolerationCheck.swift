@@ -19,9 +19,9 @@ struct CordonTolerationCheck: PreflightCheck {
             guard let first = pods.first else { continue }
             let message: LocalizableMessage =
                 pods.count == 1
-                ? "\(first.id) tolerates the cordon: it may be rescheduled on \(nodeName(node)) and be down during maintenance"
-                : "\(pods.count, "pod"), such as \(first.id), tolerate the cordon: they may be rescheduled on "
-                    + "\(nodeName(node)) and be down during maintenance"
+                ? "\(first.id) tolerates the unschedulable taint, so it may return to \(nodeName(node)) after eviction and be down during maintenance"
+                : "\(pods.count, "pod"), such as \(first.id), tolerate the unschedulable taint, so they may return "
+                    + "to \(nodeName(node)) after eviction and be down during maintenance"
             result.add(
                 Finding(
                     rule: .toleratesCordon,
@@ -30,7 +30,10 @@ struct CordonTolerationCheck: PreflightCheck {
                     pod: first.id,
                     pods: pods.count,
                     message: message,
-                    fix: "no action is needed, because the drain does not wait for \(pods.count == 1 ? "it" : "them")"
+                    fix: """
+                        remove that toleration if the downtime matters; the drain does not wait for \
+                        \(pods.count == 1 ? "it" : "them")
+                        """
                 )
             )
             checkBudgets(of: tolerant, on: node, into: &result)
@@ -59,7 +62,8 @@ struct CordonTolerationCheck: PreflightCheck {
                     pods: pods.count,
                     message:
                         "\(pods.count) pods covered by \(context.title(of: limit)), such as \(pod.id), tolerate the "
-                        + "cordon; if they are all rescheduled on \(nodeName(node)), the drain fails, because only \(allowed) may be unavailable",
+                        + "unschedulable taint and may return to \(nodeName(node)) after eviction; if they all "
+                        + "do, the drain fails, because only \(allowed) may be unavailable",
                     fix: context.fixToAllow(podsDown: pods.count, under: limit, pod.workload)
                 )
             )

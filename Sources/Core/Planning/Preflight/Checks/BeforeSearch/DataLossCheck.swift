@@ -36,7 +36,11 @@ struct DataLossCheck: PreflightCheck {
         case .emptyDir: "move the data to a persistent volume, or discard it with a waiver or --delete-emptydir-data"
         case .hostPath:
             "move the data to a persistent volume, or pin the pod to its node; waive this obstacle if all nodes share the directory"
-        case .otherImage: "update the pod first, or set its current image in the template; or waive this obstacle"
+        case .otherImage:
+            """
+            finish rolling out the template's image first, or revert the template to the running image; waive this \
+            obstacle if the new image can read the data
+            """
         }
     }
 
@@ -52,7 +56,7 @@ struct DataLossCheck: PreflightCheck {
                 rule: .localData,
                 subjects: [data.waiverSubject],
                 message: data.consequence(ofRemoving: nodeName(node)),
-                fix: "copy the data to another node first, or discard it with a waiver"
+                fix: "copy the data to another node first, or accept the loss by waiving this obstacle with --waive"
             )
         }
     }

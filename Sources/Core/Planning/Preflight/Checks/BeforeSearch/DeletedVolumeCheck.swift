@@ -17,7 +17,7 @@ struct DeletedVolumeCheck: PreflightCheck {
                     case .bound(let volumeName) = volume.binding
                 else { continue }
                 let (why, fix) = Self.advice(on: volume, volumeName)
-                let message: LocalizableMessage = "\(pod.id) on \(nodeName(node)) must not be evicted: \(why)"
+                let message: LocalizableMessage = "\(pod.id) on \(nodeName(node)) must not be evicted, because \(why)"
                 result.add(
                     DrainObstacle(
                         node: node,
@@ -46,8 +46,8 @@ struct DeletedVolumeCheck: PreflightCheck {
         let retainPatch = #"{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}"#
         let command: LocalizableMessage = "kubectl patch pv \(volumeName) -p '\(retainPatch)'"
         return (
-            "its PVC \(volume.claim) has been deleted, so the data will be lost as soon as no pod uses the volume",
-            "copy the data to a new PVC, and retain the volume until then: \(command: command)"
+            "its PVC \(volume.claim) has been deleted, and the data will be lost as soon as no pod uses the volume",
+            "copy the data to a new PVC, and set the volume to Retain in the meantime: \(command: command)"
         )
     }
 }

@@ -16,7 +16,7 @@ struct DoNotEvictCheck: PreflightCheck {
                 guard let annotation = cluster.pods[pod].doNotEvictAnnotation else { continue }
                 let id = cluster.pods[pod].id
                 let message: LocalizableMessage =
-                    "\(id) on \(nodeName(node)) must not be evicted, according to its \(annotation.rawValue) annotation"
+                    "\(id) on \(nodeName(node)) is marked as unsafe to evict by its \(annotation.rawValue) annotation"
                 if cluster.pods[pod].isEvictionForbidden {
                     // A pod of a workload with replicas, such as a Deployment, never finishes by itself. Other pods,
                     // such as Job pods, might finish.
@@ -34,7 +34,10 @@ struct DoNotEvictCheck: PreflightCheck {
                     )
                 } else {
                     let fix: LocalizableMessage =
-                        "no action is needed if the pod's owner is aware, because the controller recreates the pod"
+                        """
+                        check that the pod's owner expects the eviction; the drain evicts the pod anyway, and its \
+                        controller recreates it
+                        """
                     result.add(
                         Finding(
                             rule: .evictionForbidden,

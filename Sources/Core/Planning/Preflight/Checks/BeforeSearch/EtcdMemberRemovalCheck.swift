@@ -23,7 +23,7 @@ struct EtcdMemberRemovalCheck: PreflightCheck {
                     severity: .warning,
                     node: node.name,
                     message:
-                        "\(node.name) is a control-plane node, so it remains an etcd member after the machine is powered off",
+                        "this plan does not remove control-plane node \(node.name) from etcd, and neither does powering off the machine",
                     fix: node.removesMemberOnDeletion
                         ? "add --delete-node to this plan, or run `kubectl delete node \(node.name)` once it is drained"
                         : node.memberRemovalFix
@@ -48,20 +48,24 @@ extension Node {
         let (ifRunning, ifPoweredOff) = removalCommands
         return ready
             ? "once the node is drained, run \(ifRunning) before powering off the machine"
-            : "if its machine is powered off, \(ifPoweredOff)"
+            : "if the machine is already powered off, \(ifPoweredOff)"
     }
 
     /// Two commands for removing the node's etcd member. The first works while the node is powered on. The second is
     /// for a node that is powered off.
     private var removalCommands: (LocalizableMessage, LocalizableMessage) {
         if kubeletVersion?.distribution == .k0s {
-            return ("`k0s etcd leave` on it", "run `k0s etcd leave --peer-address ADDRESS` on another controller")
+            return (
+                "`k0s etcd leave` on it",
+                "run `k0s etcd leave --peer-address ADDRESS` on another controller, using this node's address"
+            )
         }
         if isTalos {
             return ("`talosctl reset` against it", "run `talosctl etcd remove-member` on another control-plane node")
         }
         return (
-            "`kubeadm reset` on it", "add --remove-etcd-member to `evenkeel run`, or --delete-node to this plan"
+            "`kubeadm reset` on it",
+            "either pass --remove-etcd-member to `evenkeel run` or add --delete-node to this plan"
         )
     }
 }

@@ -41,7 +41,7 @@ struct ImagePullCheck: PreflightCheck {
                     let workload = pod.workload, workloads.insert(workload).inserted
                 else { continue }
                 let (name, outage) = (context.nodeName(node), context.outageDuration(on: node, isEvicted: false))
-                let message: LocalizableMessage = "\(pod.id) stays on \(name) and is down with the node \(outage)"
+                let message: LocalizableMessage = "\(pod.id) will stay on \(name) and be down with the node \(outage)"
                 result.usedWaivers.insert(waiver)
                 result.add(
                     Finding(
@@ -52,8 +52,11 @@ struct ImagePullCheck: PreflightCheck {
                         subject: waiver.subject,
                         workload: workload,
                         outage: outage,
-                        message: "\(message); waived until \(waiver.until): \(waiver.reason)",
-                        fix: "keep the node's downtime under 5 minutes, after which Kubernetes evicts the pod"
+                        message: """
+                            \(message), as allowed by a waiver that expires on \(waiver.until) (reason: \
+                            \(waiver.reason))
+                            """,
+                        fix: "keep the node's downtime under 5 minutes, or Kubernetes will evict the pod"
                     )
                 )
             }
@@ -69,8 +72,11 @@ struct ImagePullCheck: PreflightCheck {
             rule: .imageUnavailable,
             pod: pod.id,
             subjects: mayStay ? pod.waiverSubjects : [],
-            message: "\(pod.id) on \(nodeName(node)) would fail to restart: \(reason(risk))",
-            fix: mayStay ? "\(repair); with a waiver, the pod stays on its node and goes down with it" : repair
+            message: "\(pod.id) on \(nodeName(node)) would not start again after eviction, because \(reason(risk))",
+            fix: mayStay
+                ? """
+                \(repair). Or waive this obstacle; the pod then stays on its node and goes down with it
+                """ : repair
         )
     }
 
@@ -82,19 +88,19 @@ struct ImagePullCheck: PreflightCheck {
             node: node,
             pod: pod.id,
             workload: pod.workload,
-            message: "\(pod.id) on \(node) may fail to restart: \(reason(risk))",
-            fix: isLast ? "\(repair); the run tests the pull first, and skips \(node) if the pull fails" : repair
+            message: "\(pod.id) on \(node) might not start again after eviction, because \(reason(risk))",
+            fix: isLast ? "\(repair). The run tests the pull and skips \(node) if it fails" : repair
         )
     }
 
     private func reason(_ risk: ImagePullRisk) -> LocalizableMessage {
         switch risk.cause {
         case .failedPull(let pod, let node, let code):
-            "\(pod) cannot pull the same image \(risk.image.name) on \(node) (\(code))"
+            "pod \(pod) cannot pull the same image, \(risk.image.name), on \(node) (\(code))"
         case .failingRegistry(let host, let pod):
-            "its registry \(host) may be down: \(pod) and other pods cannot pull from it"
+            "pulls from its registry, \(host), are failing for \(pod) and other pods"
         case .ownRegistry:
-            "this registry hosts its own image \(risk.image.name), so once it is evicted its replacement cannot start and no evicted pod can pull"
+            "its image \(risk.image.name) comes from the registry that the pod itself runs; evicting it would leave that registry down for all pods"
         }
     }
 
@@ -102,8 +108,11 @@ struct ImagePullCheck: PreflightCheck {
         let shown = risk.doubtfulNodes.prefix(Self.maxNamedNodes).joined(separator: ", ")
         let nodes = risk.doubtfulNodes.count > Self.maxNamedNodes ? "\(shown), …" : shown
         return risk.image.pullPolicy == .always
-            ? "set its imagePullPolicy to IfNotPresent, and copy the image to \(nodes)"
-            : "copy the image to \(nodes) first"
+            ? """
+            set the container's imagePullPolicy to IfNotPresent, and preload the image on the nodes that the pod \
+            may move to (\(nodes))
+            """
+            : "preload the image on the nodes that the pod may move to (\(nodes))"
     }
 
     private static let maxNamedNodes = 5

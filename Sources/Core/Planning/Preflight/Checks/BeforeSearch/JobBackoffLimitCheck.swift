@@ -21,23 +21,27 @@ struct JobBackoffLimitCheck: PreflightCheck {
                 let id = context.indexed.pod(pod).id
                 let group = cluster.workGroup(of: context.indexed.pod(pod))
                 let message: LocalizableMessage
-                var fix: LocalizableMessage = "use --jobs wait:DURATION"
+                var fix: LocalizableMessage = "let the drain wait for the Job with --jobs wait:DURATION"
                 if let (job, failures) = context.jobFailures(of: pod), failures.remaining == 0,
                     cluster.workloads[job]?.restarts == .unknown, let group
                 {
                     message =
-                        "evicting \(id) fails its Job, and Evenkeel could not check whether \(group) would restart"
-                    fix = "grant permission to read jobsets, or use --jobs wait:DURATION"
+                        """
+                        evicting \(id) would fail its Job, and Evenkeel could not read \(group) to check whether it \
+                        would restart the Job
+                        """
+                    fix = "grant permission to read JobSets, or let the Job finish with --jobs wait:DURATION"
                 } else if let (job, failures) = context.jobFailures(of: pod), failures.remaining == 0 {
-                    let others: LocalizableMessage = group.map { $0 == job ? "" : ", along with all of \($0)" } ?? ""
+                    let others: LocalizableMessage =
+                        group.map { $0 == job ? "" : ", along with the rest of \($0)" } ?? ""
                     message =
-                        "\(id): its Job has no retries left (backoffLimit \(failures.limit)), and an eviction counts "
-                        + "as a failure, so the Job would fail permanently\(others)"
+                        "evicting \(id) would count as a failure, and its Job has no retries left (backoffLimit "
+                        + "\(failures.limit)), so the Job would fail permanently\(others)"
                     fix = context.backoffLimitFix(for: job, failures, evictions: 1)
                 } else if let group, let other = podsOnLastAttempt[group] {
                     message =
-                        "\(id) is part of \(group) with \(context.indexed.pod(other).id), whose Job has no retries "
-                        + "left: losing either pod may fail the whole group permanently"
+                        "evicting \(id) may permanently fail its whole group, \(group), because the Job of another "
+                        + "member, \(context.indexed.pod(other).id), has no retries left"
                 } else {
                     continue
                 }

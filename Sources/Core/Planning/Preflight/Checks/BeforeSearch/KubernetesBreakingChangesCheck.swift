@@ -97,11 +97,12 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
             !isHandledByPlaybook(Self.emulationKey)
         else { return }
         let message = LocalizableMessage(
-            "\(flags.summary); unless that flag is removed, the API servers will not behave as 1.\(target.minor) and the kubelets will be too new"
+            "\(flags.summary), so the API servers would keep emulating the old version instead of running as 1.\(target.minor), and the upgraded kubelets would be too new for them"
                 as String
         )
         let fix = LocalizableMessage(
-            "use the kubeadm-upgrade playbook, which removes the flag; or " + EmulatedVersionFlags.removalFix
+            "use the kubeadm-upgrade playbook, which removes the flag. Alternatively, "
+                + EmulatedVersionFlags.removalFix
         )
         // Without a playbook, Evenkeel cannot know whether the upgrade removes the `--emulated-version` flag. So only
         // warn.
@@ -171,7 +172,7 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
             return
         }
         if blocksOnlyAfterTrial(concern) {
-            message += "; this does not block the trial, but `run --finish-upgrade` requires the fix "
+            message += "; this does not block the trial upgrade, but `run --finish-upgrade` will require a fix "
             message += "or a \(rule.rawValue) waiver for \(fact.dashedName)"
         }
         result.add(
@@ -195,7 +196,9 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
                 rule: .addOn,
                 severity: hasDetails ? .note : .warning,
                 message: "upgrading the first \(name) server also upgrades its bundled components: \(programs)",
-                fix: "check its release notes for the new versions, and whether your config is compatible"
+                fix: """
+                    check the release notes for the new component versions, and confirm that your config is compatible
+                    """
             )
         ]
     }
@@ -212,7 +215,7 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
             return Finding(
                 rule: .addOn,
                 severity: .warning,
-                message: "the runtime \(name) \(oldest) supports only the matching Kubernetes minor version",
+                message: "the container runtime \(name) \(oldest) supports only the matching Kubernetes minor version",
                 fix: "add a playbook step that upgrades the runtime with each minor version"
             )
         }
@@ -237,7 +240,7 @@ struct KubernetesBreakingChangesCheck: PreflightCheck {
         }
         guard changesMinor else { return }
         for missed in check.missedChecks(for: target.minor) { result.add(Finding(missed)) }
-        let fix: LocalizableMessage = "check other add-ons yourself"
+        let fix: LocalizableMessage = "check the compatibility of other add-ons manually"
         result.add(Finding(rule: .addOn, severity: .note, message: LocalizableMessage(check.summary), fix: fix))
     }
 

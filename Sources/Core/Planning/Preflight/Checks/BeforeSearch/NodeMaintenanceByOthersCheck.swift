@@ -20,7 +20,7 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
                         node: index,
                         rule: .externalCordon,
                         message: "\(node.name) was cordoned by \(owner)",
-                        fix: "nothing to do"
+                        fix: "no action is needed"
                     )
                 )
             }
@@ -41,9 +41,9 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
                         message: "\(node.name) has been \(wording.cordoned) by someone else"
                             + (maintenance.map { ": \($0.description(on: node.name))" } ?? ""),
                         fix: maintenance.map {
-                            "find out who is responsible, or wait until \($0.agent) is done with \(node.name)"
+                            "find out who took the node out of service, or wait until \($0.agent) is done with \(node.name)"
                         }
-                            ?? "find out who is responsible, then run `evenkeel uncordon \(node.name) --owner nobody`, or skip the node"
+                            ?? "the node has no recorded owner, so check that it can return to service, then run `evenkeel uncordon \(node.name) --owner nobody`; otherwise skip the node"
                     )
                 )
             } else if let maintenance {
@@ -54,7 +54,7 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
                         node: node.name,
                         message: maintenance.description(on: node.name),
                         fix:
-                            "no action is needed if \(node.name) can safely be deleted before its turn; otherwise use --skip \(node.name)"
+                            "no action is needed if \(node.name) can safely be deleted before it is maintained; otherwise use --skip \(node.name)"
                     )
                 )
             }
@@ -70,19 +70,26 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
             return Finding(
                 rule: .externalMaintenance,
                 severity: .warning,
-                message: "\(agent) has pending work on \(queued.count, "node") (\(value))",
-                fix: "let that tool finish first, or pause it, because it may drain a node during the run"
+                message: """
+                    \(agent) has queued \(queued.count, "node") for maintenance (\(value)) and may start a drain \
+                    during the run
+                    """,
+                fix: "wait for it to finish, or pause it"
             )
         }
     }
 
     private static func fix(for maintenance: NodeMaintenanceByOthers, on node: String) -> LocalizableMessage {
         if maintenance.hasFailed {
-            return "\(maintenance.agent) failed on this node and needs attention: check its logs, then plan again"
+            return """
+                \(maintenance.agent) is stuck after a failure on this node; check its logs and resolve the failure, \
+                then plan again
+                """
         }
         return switch maintenance.state {
         case .deleting: "plan again once \(node) is gone, or exclude it with --skip \(node)"
-        case .holding: "plan again once the hold ends, or remove the annotation if the node is no longer needed"
+        case .holding:
+            "plan again once the hold ends, or remove the annotation if the node no longer has to stay in service"
         case .cordoned: fix(forCordonOf: maintenance.agent, on: node)
         case .working, .maybeDeleting: "wait until \(maintenance.agent) is done with \(node), then plan again"
         }
@@ -92,8 +99,8 @@ struct NodeMaintenanceByOthersCheck: PreflightCheck {
     /// still active or has ended, so the advice covers both cases.
     private static func fix(forCordonOf owner: String, on node: String) -> LocalizableMessage {
         let command: LocalizableMessage =
-            "release the node with `evenkeel uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"
+            "uncordon the node with `evenkeel uncordon \(node) --owner \(ShellQuoting.quoted(owner))`"
         return Node.isRun(owner)
-            ? "\(command) if that run has ended; otherwise resume the run" : "ask \(owner), or \(command)"
+            ? "\(command) if that run has ended; otherwise resume the run" : "check with \(owner), or \(command)"
     }
 }

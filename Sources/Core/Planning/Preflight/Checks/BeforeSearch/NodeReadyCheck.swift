@@ -16,8 +16,8 @@ struct NodeReadyCheck: PreflightCheck {
                     DrainObstacle(
                         node: index,
                         rule: .nodeNotReady,
-                        message: "\(node.name) is not Ready, so a drain there cannot be monitored",
-                        fix: "fix \(node.name), or skip it\(poweredOffHint(for: node))"
+                        message: "\(node.name) is not Ready, so its pods cannot be drained safely",
+                        fix: "repair \(node.name), or skip it\(poweredOffHint(for: node))"
                     )
                 )
             } else if hasPodsToStop(index) {
@@ -27,7 +27,7 @@ struct NodeReadyCheck: PreflightCheck {
                         severity: .warning,
                         node: node.name,
                         message:
-                            "\(node.name) is not Ready: if its machine is powered off, its pods will be stuck Terminating",
+                            "\(node.name) is not Ready; if the machine is powered off, the node's pods will be stuck Terminating",
                         fix:
                             "if the machine is powered off, run this plan with `evenkeel run PLAN --powered-off \(node.name)`"
                     )
@@ -45,7 +45,7 @@ struct NodeReadyCheck: PreflightCheck {
             return ""
         }
         return
-            "; if its machine is powered off, `evenkeel drain \(node.name) --powered-off \(node.name)` lets its pods start elsewhere"
+            "; if the machine is powered off, run `evenkeel drain \(node.name) --powered-off \(node.name)` so that the node's pods can start elsewhere"
     }
 
     /// Whether the node has pods that a drain must stop, including pods that are already terminating. Kubernetes marks

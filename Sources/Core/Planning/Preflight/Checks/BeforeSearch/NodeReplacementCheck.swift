@@ -23,7 +23,7 @@ struct NodeReplacementCheck: PreflightCheck {
                         node: node,
                         rule: .nodeNotReady,
                         subjects: [],
-                        message: "\(replacement) \(state), but is meant to replace \(nodeName(node))",
+                        message: "the replacement node \(replacement) \(state), so it cannot replace \(nodeName(node))",
                         fix: "wait until \(replacement) is Ready and schedulable"
                     )
                 )
@@ -39,9 +39,9 @@ struct NodeReplacementCheck: PreflightCheck {
                         pod: evicted.id,
                         subjects: [],
                         message:
-                            "\(replacement) will inherit the taints of \(nodeName(node)), which would evict pod \(evicted.id) from the replacement node",
+                            "the replacement node \(replacement) will inherit the taints of \(nodeName(node)), but it already runs pod \(evicted.id), which those taints would evict",
                         fix:
-                            "drain the replacement node first: `evenkeel drain \(replacement)`, then `evenkeel uncordon \(replacement)`"
+                            "move the pod safely with `evenkeel drain \(replacement)`, then make the node schedulable again with `evenkeel uncordon \(replacement)`"
                     )
                 )
             }

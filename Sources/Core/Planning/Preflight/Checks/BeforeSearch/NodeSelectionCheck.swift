@@ -18,7 +18,7 @@ struct NodeSelectionCheck: PreflightCheck {
                         severity: .warning,
                         node: nodeName(node),
                         message: "\(nodeName(node)) runs Windows and is skipped: Evenkeel maintains only Linux nodes",
-                        fix: "maintain it separately; --skip \(nodeName(node)) silences this warning"
+                        fix: "maintain the node separately; --skip \(nodeName(node)) silences this warning"
                     )
                 )
                 result.ignoredNodes.insert(node)
@@ -33,7 +33,7 @@ struct NodeSelectionCheck: PreflightCheck {
                         severity: .note,
                         node: nodeName(node),
                         message: "\(nodeName(node)) already runs \(version)",
-                        fix: "nothing to do"
+                        fix: "no action is needed"
                     )
                 )
                 result.ignoredNodes.insert(node)
@@ -55,7 +55,7 @@ struct NodeSelectionCheck: PreflightCheck {
                     severity: .warning,
                     subject: Finding.selectorSubject,
                     message: "no node matches the selector",
-                    fix: "fix the selector, unless that pool is currently empty"
+                    fix: "correct the selector, unless that pool is currently empty"
                 )
             )
         } else if result.ignoredNodes.count == nodes.count, let target = targetWithUnreportedBuild {
@@ -63,8 +63,11 @@ struct NodeSelectionCheck: PreflightCheck {
                 Finding(
                     rule: .nothingToDo,
                     severity: .warning,
-                    message: "the nodes do not report their build, so it is unknown whether they run \(target)",
-                    fix: "choose a later patch release, or install this build by hand"
+                    message: """
+                        the nodes report their version without the build suffix, so Evenkeel cannot tell whether they \
+                        already run \(target)
+                        """,
+                    fix: "install this build manually, or choose a later patch release, which Evenkeel can tell apart"
                 )
             )
         } else if result.ignoredNodes.count == nodes.count, context.request.machines.isEmpty {
@@ -75,7 +78,7 @@ struct NodeSelectionCheck: PreflightCheck {
                     severity: isUpToDate ? .note : .warning,
                     message: isUpToDate
                         ? "all selected nodes are up to date" : "no cluster nodes are selected",
-                    fix: isUpToDate ? "nothing to do" : "check the selector and the node names"
+                    fix: isUpToDate ? "no action is needed" : "check the selector and the node names"
                 )
             )
         }

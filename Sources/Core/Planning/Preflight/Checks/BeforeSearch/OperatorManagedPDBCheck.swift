@@ -21,7 +21,7 @@ struct OperatorManagedPDBCheck: PreflightCheck {
                 let isWaived = limit.allowedWithoutWaiver != nil
                 let isRunning = !absent.contains { $0.name == manager.name }
                 let missingOperator: LocalizableMessage =
-                    isRunning ? "" : "; but the cluster has no \(manager.name) pod"
+                    isRunning ? "" : "; the drain may hang, because the cluster has no \(manager.name) pod to do that"
                 result.add(
                     Finding(
                         rule: .operatorBudget,
@@ -31,10 +31,10 @@ struct OperatorManagedPDBCheck: PreflightCheck {
                         message:
                             "PDB \(limit.name) allows no evictions and is managed by \(manager.name), which \(manager.actionText)\(missingOperator)",
                         fix: !isRunning
-                            ? "no action is needed if \(manager.name) runs outside the cluster; otherwise reinstall the operator, or the drain will hang"
+                            ? "reinstall \(manager.name), unless it runs outside the cluster"
                             : isWaived
-                                ? "remove the PDB's waiver, which would let a run delete pods before \(manager.name) is ready"
-                                : "nothing: \(manager.name) handles this"
+                                ? "this PDB has a waiver, which would let a run delete pods before \(manager.name) allows it; remove the waiver"
+                                : "no action is needed: \(manager.name) handles this"
                     )
                 )
             }
@@ -50,14 +50,14 @@ struct OperatorManagedPDBCheck: PreflightCheck {
         let subject: LocalizableMessage =
             claims.count == 1
             ? "the volume of PVC \(first) was"
-            : "\(claims.count) volumes, such as that of PVC \(first), were"
+            : "\(claims.count) volumes, including the one for PVC \(first), were"
         return Finding(
             rule: .notChecked,
             severity: .warning,
-            message: "\(subject) created with 1 replica, and Evenkeel did not check whether Longhorn allows the drain",
+            message: "\(subject) created with only 1 replica, so Longhorn may block the drain",
             fix:
-                "no action is needed if each Longhorn volume has a replica on another node; otherwise set Longhorn's "
-                + "node-drain-policy to block-for-eviction-if-contains-last-replica, which moves the replicas first"
+                "if a volume's only replica is on a node to be drained, set Longhorn's node-drain-policy to "
+                + "block-for-eviction-if-contains-last-replica, which moves the replica first"
         )
     }
 }

@@ -40,7 +40,7 @@ struct OverlappingPDBCheck: PreflightCheck {
         let others: LocalizableMessage =
             pods.count == 1 ? "" : " and \(pods.count - 1, "other pod") on \(nodeName(node))"
         let fix: LocalizableMessage =
-            "change the selectors so that only one of \(names) selects these pods, or delete the others"
+            "change the selectors so that only one of \(names) selects these pods, or delete the redundant PDBs"
         let redundant = context.redundantBudgets(among: budgets).map { cluster.budgets[$0].id }
         return DrainObstacle(
             node: node,
@@ -48,7 +48,10 @@ struct OverlappingPDBCheck: PreflightCheck {
             pod: pod,
             budget: cluster.budgets[firstBudget].id,
             subjects: context.indexed.pod(first).waiverSubjects + budgets.map { "\(cluster.budgets[$0].id)" },
-            message: "PDBs \(names) both select \(pod)\(others): the API server refuses to evict such pods",
+            message: """
+                PDBs \(names) both select \(pod)\(others), and the API server refuses to evict pods that have more \
+                than one PDB
+                """,
             fix: redundant.isEmpty ? fix : "\(fix): \(command: "\(context.kubectl("delete", redundant))")"
         )
     }

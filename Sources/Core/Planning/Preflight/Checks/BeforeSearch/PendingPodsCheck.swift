@@ -17,13 +17,13 @@ struct PendingPodsCheck: PreflightCheck {
             "\(ResourceQuantityFormatter.text(sum.cpu, of: "cpu")) and \(ResourceQuantityFormatter.text(sum.memory, of: "memory"))"
         let subject: LocalizableMessage =
             pending.count == 1
-            ? "1 \(wording.pod), \(cluster.pods[first].id), waits" : "\(pending.count) \(wording.pod)s wait"
+            ? "1 \(wording.pod), \(cluster.pods[first].id), waits" : "\(pending.count) \(wording.pod)s are waiting"
         result.add(
             Finding(
                 rule: .pendingPods,
                 severity: .warning,
                 pod: cluster.pods[first].id,
-                message: "\(subject) to be scheduled and may use capacity that the plan relies on: \(amounts)",
+                message: "\(subject) to be scheduled and may consume capacity that the plan relies on (\(amounts))",
                 fix: "free up capacity for pending \(wording.pod)s first, or delete them"
             )
         )
@@ -39,8 +39,11 @@ struct PendingPodsCheck: PreflightCheck {
             rule: .pendingPods,
             severity: .warning,
             pod: cluster.pods[pod].id,
-            message: "\(cluster.pods[pod].id) is already down: it is waiting for \(node), which someone has cordoned",
-            fix: "find out who is responsible, and wait until they are done"
+            message: """
+                \(cluster.pods[pod].id) is Pending and will stay down, because it needs \(node), which was cordoned \
+                outside this plan
+                """,
+            fix: "find out who cordoned the node, and wait until they uncordon it"
         )
     }
 }

@@ -62,8 +62,8 @@ struct ReplicaMinimumCheck: PreflightCheck {
             rule: .brokenPod,
             pod: id,
             subjects: subjects(of: pod),
-            message: "\(id) is the only healthy one of the \(replicas.members, wording.pod) in \(replicas.name)",
-            fix: "fix another replica first, or accept the outage with a waiver"
+            message: "\(id) is the only healthy replica among the \(replicas.members, wording.pod) of \(replicas.name)",
+            fix: "repair another replica first, or accept the outage with a waiver"
         )
     }
 
@@ -81,9 +81,9 @@ struct ReplicaMinimumCheck: PreflightCheck {
             subjects: subjects(of: pod).filter { $0 == quorum.name } + subjects(of: pod),
             message:
                 "only \(quorum.healthy - leaving) of \(quorum.members) members of \(quorum.name) would stay healthy, "
-                + "so quorum would be lost if the workload needs one, as etcd does",
+                + "which is too few if the workload needs a quorum",
             fix:
-                "get all members healthy first, and keep them on separate nodes; waive lost-majority if they need no quorum",
+                "restore all members first, and keep them on separate nodes; waive lost-majority if the workload does not use a quorum",
             waiverLosesMajority: true
         )
     }

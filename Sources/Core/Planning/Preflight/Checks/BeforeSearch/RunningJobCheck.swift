@@ -16,17 +16,17 @@ struct RunningJobCheck: PreflightCheck {
                 let isBare = context.indexed.flags[pod].contains(.bare)
                 let description: LocalizableMessage =
                     isOfJob
-                    ? "is a Job \(wording.pod)" : "runs to completion, like Job \(wording.pod)s"
+                    ? "is a Job \(wording.pod)" : "runs to completion like a Job \(wording.pod)"
                 result.add(
                     DrainObstacle(
                         node: node,
                         rule: .jobRunning,
                         pod: id,
                         message:
-                            "\(id) on \(nodeName(node)) \(description), and the jobs policy does not allow it to be \(wording.evicted)",
+                            "\(id) on \(nodeName(node)) \(description), and the --jobs policy does not allow it to be \(wording.evicted)",
                         fix: isBare
                             ? BarePodCheck.waitForEndFix
-                            : "plan again once it finishes, or use --jobs wait:DURATION"
+                            : "plan again once the Job finishes, or use --jobs wait:DURATION"
                     )
                 )
             }

@@ -31,9 +31,12 @@ struct SingleNodeClusterCheck: PreflightCheck {
             budget: limit.budget,
             subjects: [limit.waiverSubject, name],
             message:
-                "\(context.title(of: limit)) would be violated: \(name) is the only node, so \(pods, "pod") must be "
-                + "down, but the PDB allows \(limit.allowedOnNode)",
-            fix: "accept the outage with a waiver for this PDB, or for all PDBs with the subject \(name)"
+                "\(context.title(of: limit)) would be violated, because draining the only node, \(name), takes down "
+                + "\(pods, "pod") and the PDB allows only \(limit.allowedOnNode) unavailable",
+            fix: """
+                to accept the outage, add a waiver for this PDB; to cover every PDB at once, name \(name) in the \
+                waiver instead of the PDB
+                """
         )
     }
 
@@ -47,8 +50,8 @@ struct SingleNodeClusterCheck: PreflightCheck {
             rule: .evictionForbidden,
             pod: pod.id,
             message:
-                "\(pod.id) serves the webhook \(webhook.name), which must stay available, and has no other node to "
-                + "run on: once it is evicted, \(effect)",
+                "\(pod.id) has no other node to run on, so evicting it takes down the webhook \(webhook.name); "
+                + "without that webhook, \(effect)",
             fix: Self.webhookFix
         )
     }
@@ -58,7 +61,7 @@ struct SingleNodeClusterCheck: PreflightCheck {
     private func effect(ofStopping webhook: AdmissionWebhook, servedBy pod: Pod) -> LocalizableMessage? {
         let namespace = cluster.namespaces[pod.id.namespace]
         if webhook.interceptsOwnCreation(of: pod, inNamespaceWith: namespace) {
-            return "its replacement pod cannot be created"
+            return "the API server refuses to create the replacement pod"
         }
         if webhook.interceptsOwnBinding(inNamespaceWith: namespace) { return "no pods can be scheduled" }
         // A pod that tolerates the cordon comes back at once.

@@ -77,7 +77,7 @@ struct SlowShutdownCheck: PreflightCheck {
             message:
                 "\(pod) may take up to \(time) to shut down, but the drain of \(nodeName(node)) times out after "
                 + "\(ResourceQuantityFormatter.duration(context.estimates.drainTimeout))",
-            fix: "no action is needed if it exits sooner in practice; otherwise raise timeouts.drain above \(time)"
+            fix: "no action is needed if shutdown usually takes less time; otherwise raise timeouts.drain above \(time)"
         )
     }
 
@@ -104,9 +104,10 @@ struct SlowShutdownCheck: PreflightCheck {
                 rule: .slowShutdown,
                 pod: id,
                 message:
-                    "\(id) and \(pods.count - 1, "other \(wording.pod)") on \(nodeName(node)) may take \(time) to "
-                    + "shut down, because \(limit.name) allows only \(limit.allowed) unavailable at a time, but the "
-                    + "drain timeout is \(ResourceQuantityFormatter.duration(context.estimates.drainTimeout))",
+                    "\(id) and \(pods.count - 1, "other \(wording.pod)") on \(nodeName(node)) may take \(time) in "
+                    + "total to shut down, because the disruption budget for \(limit.name) allows only "
+                    + "\(limit.allowed) unavailable at a time; the drain timeout is "
+                    + "\(ResourceQuantityFormatter.duration(context.estimates.drainTimeout))",
                 fix:
                     "raise timeouts.drain above \(time), or waive this obstacle if the \(wording.pod)s exit sooner in practice"
             )
@@ -128,9 +129,9 @@ struct SlowShutdownCheck: PreflightCheck {
                 "\(id) should have exited \(ResourceQuantityFormatter.duration(delay.seconds)) ago, but is stuck "
                 + "Terminating on \(node.name), so a drain would hang",
             fix: pod.finalizers.isEmpty
-                ? "check its containers and volumes on \(node.name), and once they are gone: kubectl -n "
-                    + "\(id.namespace) delete pod \(id.name) --force"
-                : "fix the controller responsible for finalizer \(finalizers), or remove the finalizer yourself"
+                ? "check on \(node.name) that the pod's containers have stopped and its volumes are unmounted, then "
+                    + "run kubectl -n \(id.namespace) delete pod \(id.name) --force"
+                : "repair the controller responsible for finalizer \(finalizers), or remove the finalizer yourself"
         )
     }
 }

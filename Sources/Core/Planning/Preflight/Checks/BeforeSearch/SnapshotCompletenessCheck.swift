@@ -20,8 +20,8 @@ struct SnapshotCompletenessCheck: PreflightCheck {
             switch kind {
             case .volumes: ("volumes are assumed to be reachable from every node", "pv,pvc,storageclass")
             case .volumeLimits: ("nodes are assumed to have no volume attach limit", "csinodes")
-            case .namespaces: ("namespace label selectors match nothing", "namespaces")
-            case .budgets: ("only the default budget protects workloads", "pdb")
+            case .namespaces: ("namespace label selectors are assumed to match nothing", "namespaces")
+            case .budgets: ("the plan sees no PDBs and applies Evenkeel's default budget to every workload", "pdb")
             case .workloads:
                 ("each workload's current pod count is assumed to be its desired count", "deploy,rs,sts,ds,jobs")
             case .nodes: ("nothing can be planned", "nodes")
@@ -33,8 +33,8 @@ struct SnapshotCompletenessCheck: PreflightCheck {
             rule: .missingKind,
             severity: .warning,
             subject: kind.rawValue,
-            message: "the snapshot \(gap): \(effect)",
-            fix: "add the output of kubectl get \(resources) -A -o json"
+            message: "the snapshot \(gap), so \(effect)",
+            fix: "add the output of `kubectl get \(resources) -A -o json` to the snapshot"
         )
     }
 
@@ -56,7 +56,7 @@ struct SnapshotCompletenessCheck: PreflightCheck {
             }
         }
         return groups.map { group in
-            let more: LocalizableMessage = group.count == 1 ? "" : " (and \(group.count - 1) similar)"
+            let more: LocalizableMessage = group.count == 1 ? "" : " (and \(group.count - 1) more like this)"
             return Finding(
                 rule: .inconsistentObject,
                 severity: group.severity,
@@ -91,8 +91,8 @@ extension SnapshotWarning {
     fileprivate var advice: (fix: LocalizableMessage, severity: Finding.Severity)? {
         switch self {
         case .unknownNode: ("capture nodes and pods at the same time", .warning)
-        case .ownerCycle: ("fix the ownerReferences", .note)
-        case .duplicate: ("retake the snapshot in a single call", .warning)
+        case .ownerCycle: ("correct the ownerReferences", .note)
+        case .duplicate: ("retake the snapshot with a single kubectl command", .warning)
         case .foreignFile: ("no action is needed unless the file should be part of the snapshot", .note)
         case .notPermitted: nil
         case .notServed: ("no action is needed unless the API server should serve these resources", .note)

@@ -23,9 +23,9 @@ struct UnhealthyPodWithoutPDBCheck: PreflightCheck {
                     pod: pod.id,
                     workload: pod.workload,
                     message:
-                        "\(limit.name) has \(limit.healthy) of \(limit.expected) \(wording.pod)s healthy, because "
-                        + "\(pod.id) is not Ready; the healthy ones are still moved one at a time",
-                    fix: "fix \(pod.id) first, or accept briefly having fewer healthy replicas"
+                        "\(limit.name) has only \(limit.healthy) of \(limit.expected) \(wording.pod)s healthy (\(pod.id) "
+                        + "is not Ready); the healthy ones will still be evicted, one at a time",
+                    fix: "repair \(pod.id) first, or accept a brief drop in healthy replicas"
                 )
             )
         }

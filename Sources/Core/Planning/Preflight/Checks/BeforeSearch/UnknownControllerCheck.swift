@@ -61,9 +61,9 @@ struct UnknownControllerCheck: PreflightCheck {
     /// pod is evicted.
     private var batchFix: LocalizableMessage {
         guard case .wait = context.waivers.policy.jobs else {
-            return "wait for it to finish, or have the drain wait: --jobs wait:30m"
+            return "wait for the pod to finish, or let the drain wait for it: --jobs wait:30m"
         }
-        return "nothing to do if it finishes within the --jobs wait time"
+        return "make sure that --jobs wait:DURATION gives the pod enough time to finish"
     }
 
     /// Builds the warning that evicting one batch pod might stop the other pods of its group, as in distributed

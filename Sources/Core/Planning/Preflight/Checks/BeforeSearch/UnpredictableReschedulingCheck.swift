@@ -90,55 +90,59 @@ struct UnpredictableReschedulingCheck: PreflightCheck {
         switch risk {
         case .unknownField(let field):
             return (
-                "this version of Evenkeel does not recognize the field \(field) in the \(wording.pod) spec (used by "
-                    + "\(pods.count, wording.pod) in total): it may affect where the \(wording.pod) can run",
+                "this version of Evenkeel does not recognize the field \(field) in the \(wording.pod) spec (set on "
+                    + "\(pods.count, wording.pod) in total); it may affect where the \(wording.pod) can run",
                 "upgrade Evenkeel, or waive the field if it does not affect scheduling: --waive \"unknown-field \(field) …\""
             )
         case .gate(let gate):
             return (
-                "the template has the scheduling gate \(gate), so the replacement pod stays Pending until the gate is removed",
-                "waive the gate if a controller removes it: --waive \"scheduling-gate \(gate) …\""
+                "the pod template has the scheduling gate \(gate), so the replacement pod will stay Pending until the gate is removed",
+                "if a controller removes the gate, waive this obstacle: --waive \"scheduling-gate \(gate) …\""
             )
         case .devices(let reason):
             return (
-                "the pod claims devices that Evenkeel cannot account for: \(reason)",
+                "Evenkeel cannot tell whether another node could provide the pod's DRA devices (\(reason))",
                 !cluster.devices.areKnown
                     ? "add resourceclaims,resourceclaimtemplates,resourceslices,deviceclasses to the snapshot"
-                    : "make sure another node has such devices available, then waive this obstacle"
+                    : """
+                    check that another node has free devices for the pod's claims, then waive this obstacle with \
+                    --waive
+                    """
             )
         case .scheduler(EvictionRisk.gkeScheduler):
             return (
-                "\(pods.count, "pod"), such as \(first), \(pods.count == 1 ? "is" : "are") placed by GKE's own "
-                    + "scheduler, which prefers full nodes",
-                "nothing to do"
+                "\(pods.count, "pod") (see \(first)) \(pods.count == 1 ? "is" : "are") placed by GKE's own scheduler, "
+                    + "which packs pods onto the fullest nodes",
+                "no action is needed"
             )
         case .scheduler(let scheduler):
             return (
-                "\(pods.count, "pod"), such as \(first), \(pods.count == 1 ? "is" : "are") placed by the scheduler "
+                "\(pods.count, "pod") (see \(first)) \(pods.count == 1 ? "is" : "are") placed by the scheduler "
                     + "\(scheduler), whose rules Evenkeel does not know",
                 "make sure \(scheduler) is no stricter than the default scheduler"
             )
         case .group(let group):
             let size = cluster.pods.count { !$0.isFinished && $0.evictionRisks.contains(risk) }
             return (
-                "\(first) belongs to the group \(group): evicting it may stop all \(size, "pod") in the group",
+                "\(first) belongs to the group \(group), so evicting it may stop all \(size, "pod") in the group",
                 "checkpoint the workload first, or schedule this off-peak"
             )
         case .revision(let workload):
             return (
-                "\(pods.count, "pod") of \(workload), such as \(first), \(pods.count == 1 ? "comes" : "come") back at "
-                    + "a different revision, so the drain effectively updates \(pods.count == 1 ? "it" : "them")",
-                "let the StatefulSet finish its rollout first, or make sure it is safe to update now"
+                "if evicted, \(pods.count, "pod") of \(workload) (including \(first)) "
+                    + "\(pods.count == 1 ? "comes" : "come") back at a different revision, so the drain would also "
+                    + "update \(pods.count == 1 ? "it" : "them")",
+                "finish the StatefulSet's rollout first, or confirm that the update is safe to apply now"
             )
         case .lessMemory(let container, let now, let next):
             let amounts = [now, next].map { ResourceQuantityFormatter.text($0, of: "memory") }
             return (
-                "\(first) was resized in place: container \(container) has \(amounts[0]), but gets \(amounts[1]) in the replacement pod",
+                "\(first) was resized in place: container \(container) has \(amounts[0]), but its replacement would get \(amounts[1])",
                 "set the current size in the pod template first, or make sure the smaller size is enough"
             )
         case .otherImage(let now, let next):
             return (
-                "\(first) runs the image \(now), but its replacement pod gets \(next)",
+                "\(first) runs the image \(now), but its replacement pod would run \(next)",
                 "set the current image in the pod template first, or make sure the other image is safe to start now"
             )
         case .forbidden(let why, let fix), .immovable(let why, let fix): return (why, fix)

@@ -16,7 +16,7 @@ struct UnusedPDBCheck: PreflightCheck {
             // Skip a PDB that a Kubernetes operator manages. Some operators add the selected label to pods only when
             // needed, so an empty PDB is normal.
             if budget.managingOperator != nil { continue }
-            let correction: LocalizableMessage = "fix its selector, or delete it"
+            let correction: LocalizableMessage = "correct the PDB's selector, or delete the PDB"
             let owner = Self.likelyWorkload(of: budget, among: scaledToZero[budget.id.namespace, default: []])
             result.add(
                 Finding(
@@ -25,7 +25,10 @@ struct UnusedPDBCheck: PreflightCheck {
                     budget: budget.id,
                     message: "PDB \(budget.id) selects no pods",
                     fix: owner.map {
-                        "no action is needed if the PDB is for \($0), which has 0 replicas; otherwise \(correction)"
+                        """
+                        no action is needed if the PDB is meant for \($0), which is scaled to 0; otherwise \
+                        \(correction)
+                        """
                     }
                         ?? correction
                 )

@@ -56,7 +56,7 @@ struct VersionSkewCheck: PreflightCheck {
                     node: node,
                     rule: .versionSkew,
                     message:
-                        "the API server on \(nodeName(node)) runs \(server), which is newer than \(target): API "
+                        "the API server on \(nodeName(node)) runs \(server), which is newer than \(target); API "
                         + "server downgrades are not supported",
                     fix: "choose \(server.major).\(server.minor) or newer"
                 )
@@ -68,7 +68,7 @@ struct VersionSkewCheck: PreflightCheck {
                     node: node,
                     rule: .versionSkew,
                     message:
-                        "\(nodeName(node)) runs \(version), which is newer than \(target): kubelet downgrades are not supported",
+                        "\(nodeName(node)) runs \(version), which is newer than \(target); kubelet downgrades are not supported",
                     fix: "choose \(version) or newer, or skip \(nodeName(node))"
                 )
             )
@@ -86,8 +86,8 @@ struct VersionSkewCheck: PreflightCheck {
                     severity: .warning,
                     node: node.name,
                     message:
-                        "\(node.name) stays at \(version), because a virtual node is updated only when its pod is recreated",
-                    fix: "restart the workload that runs the virtual node after the upgrade: `kubectl rollout restart`"
+                        "\(node.name) stays at \(version), because a virtual node is upgraded only when its pod is recreated",
+                    fix: "after the upgrade, use `kubectl rollout restart` on the workload that runs the virtual node"
                 )
             )
         }
@@ -106,7 +106,7 @@ struct VersionSkewCheck: PreflightCheck {
                     node: node,
                     rule: .versionSkew,
                     message: "\(nodeName(node)) cannot be upgraded to \(target): the API server emulates \(emulated) "
-                        + "(--emulated-version), and kubelets must not be newer",
+                        + "(--emulated-version), and a kubelet must not be newer than that version",
                     fix: "finish the API server upgrade first: remove its --emulated-version flag"
                 )
             )
@@ -139,8 +139,8 @@ struct VersionSkewCheck: PreflightCheck {
                         node: node,
                         rule: .versionSkew,
                         message:
-                            "control-plane node \(nodeName(member)) runs \(version), and \(target) is \(distance): "
-                            + "the control plane cannot skip minor versions",
+                            "control-plane node \(nodeName(member)) runs \(version), and the target \(target) is "
+                            + "\(distance); the control plane cannot skip minor versions",
                         fix: "upgrade to \(version.major).\(version.minor + 1) first"
                     )
                 )
@@ -172,15 +172,15 @@ struct VersionSkewCheck: PreflightCheck {
         guard let firstTooOld else { return }
         let worker = nodeName(firstTooOld.node)
         let lag: LocalizableMessage =
-            firstTooOld.version.map { "\(worker) at \($0) is too far behind \(newest)" }
-            ?? "\(worker) reports no version"
+            firstTooOld.version.map { "\(worker) runs \($0), which is too far behind \(newest)" }
+            ?? "\(worker) does not report its kubelet version"
         for node in upgradedServers {
             result.add(
                 DrainObstacle(
                     node: node,
                     rule: .versionSkew,
                     message: "\(nodeName(node)) cannot be upgraded to \(target) yet: \(lag)",
-                    fix: "upgrade the workers to \(oldestAllowed(newest)) or newer first"
+                    fix: "make sure that all workers run kubelet \(oldestAllowed(newest)) or newer, then plan again"
                 )
             )
         }
@@ -190,7 +190,7 @@ struct VersionSkewCheck: PreflightCheck {
     /// block the upgrade, because its kubelet might never run again.
     private func warning(forOldNotReadyNode node: Int, _ newest: Version) -> Finding {
         let version: LocalizableMessage =
-            cluster.nodes[node].kubeletVersion.map { "its kubelet \($0)" } ?? "its kubelet"
+            cluster.nodes[node].kubeletVersion.map { "its kubelet (\($0))" } ?? "its kubelet"
         return Finding(
             rule: .versionSkew,
             severity: .warning,
@@ -207,8 +207,9 @@ struct VersionSkewCheck: PreflightCheck {
         return DrainObstacle(
             node: node,
             rule: .versionSkew,
-            message: "\(nodeName(node)) runs \(version), \(behind) behind an API server at \(newest); the maximum "
-                + "skew is \(allowedLag(newest))",
+            message:
+                "\(nodeName(node)) runs \(version), which would be \(behind) behind an API server at \(newest); the "
+                + "maximum supported skew is \(allowedLag(newest))",
             fix: "upgrade \(nodeName(node)) to \(oldestAllowed(newest)) or newer before the control plane"
         )
     }
@@ -229,7 +230,10 @@ struct VersionSkewCheck: PreflightCheck {
                     node: node,
                     rule: .versionSkew,
                     message:
-                        "\(nodeName(node)) cannot be upgraded to \(target): \(why), and kubelets must not be newer",
+                        """
+                        \(nodeName(node)) cannot be upgraded to \(target): \(why), and a kubelet must not be newer \
+                        than the API server
+                        """,
                     fix: serverUpgradeFix(target, isKnown: oldest != nil)
                 )
             )
@@ -244,11 +248,12 @@ struct VersionSkewCheck: PreflightCheck {
         }
         let hasControllers = context.request.allMachines.contains { $0.role == .controller }
         if context.indexed.controlPlane.servers.isEmpty, hasControllers || context.upgradeRules.hasExternalControllers {
-            return "upgrade the controllers \(toMinor), or let the plan do it: list them under `machines` in the "
-                + "config, and use a playbook with steps for the controller role"
+            return
+                "upgrade the control-plane machines \(toMinor), or list them under `machines` in the config and use a "
+                + "playbook with steps for the `controller` role"
         }
         if context.indexed.controlPlane.servers.isEmpty { return "upgrade the managed control plane \(toMinor)" }
-        return "upgrade the control plane \(toMinor), or select its nodes too"
+        return "upgrade the control plane \(toMinor), or include the control-plane nodes in the plan"
     }
 
     /// Returns the versions of the API servers that are not in `upgraded`. Also returns `cluster.serverVersion` if the

@@ -1,0 +1,8 @@
+source: "redpanda-data/redpanda-operator#1572"
+situation: "The operator deletes the claim of a broker that has been Pending for a minute, as it is during a reboot."
+runs:
+  - run: evenkeel plan maintenance --selector '!node-role.kubernetes.io/control-plane' --snapshot cluster.json.gz --output json
+    findings: ["ready-not-recovered"]
+    notYet:
+      because: "the plan does not know the operator's flag"
+      says: ["unbind-pvcs-after"]
