@@ -52,7 +52,7 @@ struct BoardCommand: AsyncParsableCommand {
             let board = try await DashboardServer.open(reader, at: listen)
             try await untilSignalled([{ try await board.run() }]) {
                 Console.printNote(
-                    "evenkeel: dashboard available at \(board.link); Ctrl-C stops the dashboard, not the run"
+                    "evenkeel: dashboard available at \(board.link) (Ctrl-C stops the dashboard, not the run)"
                 )
             }
         }
