@@ -51,7 +51,7 @@ struct AddOnUpgradeSchedule {
         }
     }
 
-    /// Says when the add-on must be upgraded.
+    /// Names the Kubernetes minor versions at which the add-on must be upgraded.
     var dueText: String {
         let times = upgrades.map { upgrade in
             "\(upgrade.isAfterControlPlane ? "with" : "before") \(upgrade.minor)"

@@ -7,7 +7,7 @@ struct FailedUpdates: Sendable {
     private struct Failure {
         let run: String
         let node: String
-        /// Each as `NAME VERSION`.
+        /// The suspected packages with their new versions, such as `openssl 3.0.17`.
         let updates: [String]
     }
 

@@ -189,8 +189,8 @@ struct ChangeRequestFacts {
         } else if plan.request.targetVersion != nil {
             cannot.append(
                 """
-                The upgrade cannot be undone, because Kubernetes does not support downgrades. The only way back is to \
-                restore a backup.
+                The upgrade cannot be undone, because Kubernetes does not support downgrades. A rollback requires \
+                restoring a backup.
                 """
             )
         }
