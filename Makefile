@@ -156,7 +156,7 @@ packages: release ## Build a .deb, an .rpm, a container image, a Helm chart, a k
 test-installation: ## Install, use and remove the packages in dist/ on minimal systems, as root
 	Tests/Lab/packages.sh
 
-publish: ## Upload the packages in dist/ to GitHub as the release TAG=v1.2.0; it needs GH_TOKEN
+publish: ## Upload the packages in dist/ to GitHub as the release TAG=v2.0.0; it needs GH_TOKEN
 	@scripts/debian-packages.sh gh:gh
 	packaging/publish.sh '$(TAG)'
 

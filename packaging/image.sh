@@ -2,7 +2,7 @@
 # Builds a container image from dist/evenkeel as an OCI archive. No container engine is needed. To use the image:
 #
 #    ctr --namespace k8s.io images import dist/evenkeel-*.oci.tar
-#    skopeo copy oci-archive:dist/evenkeel-1.2.0.oci.tar docker://registry.example/evenkeel:1.2.0
+#    skopeo copy oci-archive:dist/evenkeel-2.0.0.oci.tar docker://registry.example/evenkeel:2.0.0
 #
 # The image has Evenkeel, ssh, a shell with a few tools for hooks and checks, time zones and CA certificates.
 # IMAGE_PROGRAMS='ipmitool curl' adds programs of this machine. The build is reproducible on the same system.
