@@ -26,6 +26,7 @@ from one_node import one_node
 from os_patch import os_patch
 from own_servers import bad_steps_control_plane
 from owner_health import owner_health
+from patch_month import patch_month
 from planted import planted_defects
 from reboots import reboot_rounds
 from replacements import replace_control_plane, replace_worker
@@ -60,6 +61,7 @@ CASES = [
     Case("upgrade-and-reboot", TINY, upgrade_and_reboot),
     Case("reused-checks", TINY, reused_checks),
     Case("upgrade", LARGE, upgrade),
+    Case("patch-month", LARGE, patch_month, WITH_START_FIRST),
     Case("replace-control-plane", LARGE, replace_control_plane),
     Case("two-minors", Shape(1, 2, (OLDEST, OLD, NEW)), two_minors),
     Case("whole-site", Shape(2, 2, (OLDEST, OLD, NEW), has_kubespray_layout=True), whole_site),
