@@ -29,7 +29,7 @@ package struct EtcdMemberRemoval: Hashable, Sendable {
         let answering = Set(reports.values.map(\.id))
         if answering.contains(member.id) || report.leader == member.id {
             throw UnsafeRemovalError(
-                description: "etcd member \(member.text) is still active, so its machine is not powered off"
+                description: "etcd member \(member.text) is still active, so the machine is not powered off"
             )
         }
         let voters = report.members.filter { !$0.isLearner && $0.id != member.id }
