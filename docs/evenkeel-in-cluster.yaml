@@ -84,9 +84,10 @@ rules:
 - apiGroups: [""]
   resources: [services, resourcequotas]
   verbs: [list]
-# Optional: to find an image registry that runs in the cluster, behind an Ingress.
+# Optional: to find an image registry that runs in the cluster, behind an Ingress, and NetworkPolicies that list the address
+# of a node that is replaced.
 - apiGroups: [networking.k8s.io]
-  resources: [ingresses]
+  resources: [ingresses, networkpolicies]
   verbs: [list]
 - apiGroups: [admissionregistration.k8s.io]
   resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
@@ -95,6 +96,10 @@ rules:
 # nodes.
 - apiGroups: [storage.k8s.io]
   resources: [csidrivers, csistoragecapacities]
+  verbs: [list]
+# Optional: to find volumes that fail to detach, and to wait until those of a powered-off node are detached.
+- apiGroups: [storage.k8s.io]
+  resources: [volumeattachments]
   verbs: [list]
 # Optional: to know the requests that a VerticalPodAutoscaler gives a replacement pod, and which workloads are
 # autoscaled.
@@ -142,10 +147,6 @@ rules:
 - apiGroups: [""]
   resources: [nodes/status]
   verbs: [patch]
-# Optional: to wait until the volumes of a powered-off node are detached.
-- apiGroups: [storage.k8s.io]
-  resources: [volumeattachments]
-  verbs: [list]
 # Optional: for waivers that evict a pod in spite of its PodDisruptionBudget. Without it, such a pod stays.
 - apiGroups: [""]
   resources: [pods]
@@ -298,7 +299,7 @@ spec:
       terminationGracePeriodSeconds: 900
       containers:
       - name: maintain
-        image: localhost/evenkeel:1.2.0
+        image: localhost/evenkeel:2.0.0
         args: [maintain, --config, /etc/evenkeel/evenkeel.yaml, --metrics-listen, "0.0.0.0:9464"]
         ports: [{name: metrics, containerPort: 9464}]
         # Evenkeel contacts the API server before it listens. That request can take several minutes to fail.
@@ -314,7 +315,7 @@ spec:
         - {name: state, mountPath: /var/lib/evenkeel}
         - {name: ssh, mountPath: /etc/ssh-key}
       - name: watch
-        image: localhost/evenkeel:1.2.0
+        image: localhost/evenkeel:2.0.0
         args: [watch, --config, /etc/evenkeel/evenkeel.yaml, --metrics-listen, "0.0.0.0:9465"]
         ports: [{name: watch-metrics, containerPort: 9465}]
         # Evenkeel contacts the API server before it listens. That request can take several minutes to fail.

@@ -42,9 +42,10 @@ rules:
 - apiGroups: [""]
   resources: [services, resourcequotas]
   verbs: [list]
-# Optional: to find an image registry that runs in the cluster, behind an Ingress.
+# Optional: to find an image registry that runs in the cluster, behind an Ingress, and NetworkPolicies that list the address
+# of a node that is replaced.
 - apiGroups: [networking.k8s.io]
-  resources: [ingresses]
+  resources: [ingresses, networkpolicies]
   verbs: [list]
 - apiGroups: [admissionregistration.k8s.io]
   resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
@@ -53,6 +54,10 @@ rules:
 # nodes.
 - apiGroups: [storage.k8s.io]
   resources: [csidrivers, csistoragecapacities]
+  verbs: [list]
+# Optional: to find volumes that fail to detach, and to wait until those of a powered-off node are detached.
+- apiGroups: [storage.k8s.io]
+  resources: [volumeattachments]
   verbs: [list]
 # Optional: to know the requests that a VerticalPodAutoscaler gives a replacement pod, and which workloads are
 # autoscaled.
@@ -100,10 +105,6 @@ rules:
 - apiGroups: [""]
   resources: [nodes/status]
   verbs: [patch]
-# Optional: to wait until the volumes of a powered-off node are detached.
-- apiGroups: [storage.k8s.io]
-  resources: [volumeattachments]
-  verbs: [list]
 # Optional: for waivers that evict a pod in spite of its PodDisruptionBudget. Without it, such a pod stays.
 - apiGroups: [""]
   resources: [pods]

@@ -3,8 +3,8 @@ package import ClusterModel
 extension DataLoss {
     package var rule: Finding.Rule {
         switch self {
-        case .emptyDir: .emptyDirectory
-        case .hostPath: .localData
+        case .emptyDir, .unmounted: .emptyDirectory
+        case .hostPath, .deletedClaim: .localData
         case .otherImage: .otherImage
         }
     }
@@ -24,6 +24,13 @@ extension DataLoss {
     package func consequence(for owner: String) -> LocalizableMessage {
         switch self {
         case .emptyDir(let path): "\(owner) will lose the data in \(path), because eviction deletes emptyDir volumes"
+        case .unmounted(let path):
+            "\(owner) will lose the data in \(path), because the container does not mount a volume there"
+        case .deletedClaim(let claim, let deleter):
+            """
+            \(owner) may lose PVC \(claim), because \(deleter.workload) runs with \(deleter.flag) and deletes the \
+            local PVCs of Pending pods
+            """
         case .hostPath(let path):
             """
             \(owner) stores data in \(path) on its current node, and may restart on a node that does not have that \

@@ -4,7 +4,7 @@ import Simulation
 import Testing
 
 struct KnownLossTests {
-    @Test(arguments: PlanCases.of(PodDataCases.cases, NodeDataCases.cases))
+    @Test(arguments: PlanCases.of(PodDataCases.cases, UnmountedDataCases.cases, NodeDataCases.cases))
     func `a known loss of data blocks its node until a waiver names it`(_ example: PlanCase) throws {
         try example.check()
     }
@@ -84,6 +84,43 @@ private enum PodDataCases {
     }
 }
 
+private enum UnmountedDataCases {
+    static func container(_ image: String, at path: String? = nil, _ more: FakeAPIJSONValue = [:]) -> FakeAPIJSONValue {
+        let token: FakeAPIJSONValue = ["name": "token", "mountPath": "/var/run/secrets/token", "readOnly": true]
+        let data: [FakeAPIJSONValue] = path.map { [["name": "data", "mountPath": .string($0)]] } ?? []
+        return more.and(["name": .string(image), "image": .string(image), "volumeMounts": .array(data + [token])])
+    }
+
+    static func server(_ containers: FakeAPIJSONValue..., hasClaim: Bool = true) -> TestCluster {
+        let spec = (hasClaim ? SpecBuilder.mounting("data") : [:]).and(["containers": .array(containers)])
+        return TestCluster(workers: 2).volume("disk").claim("shop/data", to: "disk")
+            .workload("shop/db", on: ["w-1"], of: "StatefulSet", spec: spec)
+    }
+
+    @PlanCases static var cases: [PlanCase] {
+        PlanCase("a database without a volume, or with one at a path that it does not use, blocks its node")
+            .given(
+                server(container("postgres:16"), hasClaim: false),
+                server(container("mysql:8", at: "/data")),
+                server(container("mongo:7", ["args": ["mongod", "--auth"]]), container("backup", at: "/data/db")),
+                server(container("nats:2"), container("reloader", at: "/data"))
+            )
+            .obstacles([.emptyDirectory]).waivable(as: "shop/db").saying("…does not mount a volume there")
+        PlanCase("a mounted or moved data directory, a client, a router and a cache lose nothing")
+            .given(
+                server(container("postgres:18", at: "/var/lib/postgresql")),
+                server(container("corp.example/postgres:16", at: "/data")),
+                server(container("postgres:16", at: "/pg", ["env": [["name": "PGDATA", "value": "/pg/16"]]])),
+                server(container("mysql:8", at: "/db", ["envFrom": [["secretRef": ["name": "db"]]]])),
+                server(container("postgres:16", ["command": ["sleep", "infinity"]]), hasClaim: false),
+                server(container("mongo:7", ["command": ["mongos"]]), hasClaim: false),
+                server(container("redis:7"), hasClaim: false),
+                server(container("shop", at: "/data"), container("redis:7"))
+            )
+            .obstacles([])
+    }
+}
+
 private enum NodeDataCases {
     static func idle(_ spec: FakeAPIJSONValue) -> TestCluster {
         TestCluster(workers: 2).with(
@@ -111,6 +148,33 @@ private enum NodeDataCases {
             .removing("w-1").takes(["w-1"])
             .given(idle(SpecBuilder.disk().and(SpecBuilder.reached(from: ["a"], by: "example/zone"))))
             .removing("w-1").takes(["w-1"])
+        let broker = local.workload(
+            "shop/broker",
+            on: ["w-1"],
+            of: "StatefulSet",
+            spec: SpecBuilder.mounting("archive")
+        )
+        let unbinder = { (flags: [String]) in
+            broker.controller(
+                "Deployment",
+                "ops/operator",
+                template: SpecBuilder.main(["args": SpecBuilder.list(flags)])
+            )
+        }
+        PlanCase("a pod does not wait for its node if a controller would delete its claim meanwhile")
+            .given(
+                unbinder(["--unbind-pvcs-after=60s"]),
+                unbinder(["--unbind-pvcs-after", "5m", "--namespace=shop", "--unbinder-label-selector=app=broker"])
+            )
+            .obstacles([.localData]).waivable(as: "shop/broker").saying("…shop/archive…ops/operator…")
+        PlanCase("a controller that is off, or watches other pods, deletes no claim")
+            .given(
+                unbinder(["--unbind-pvcs-after=0s"]),
+                unbinder(["--unbind-pvcs-after=60s", "--namespace", "ops"]),
+                unbinder(["--unbind-pvcs-after=60s", "--unbinder-label-selector=app=other"]),
+                unbinder(["--run-pvc-unbinder"])
+            )
+            .obstacles([])
         let runner = TestCluster(workers: 2)
             .pod("evenkeel/evenkeel-1", on: "w-1", pinned: true, labels: ["evenkeel.io/runner": "true"])
         PlanCase("Evenkeel's own pod does not wait for its node, because nobody would uncordon that")

@@ -152,6 +152,15 @@ private enum AddressCases {
             .given(listed).removing("cp-1").warns(.neededAddress).saying("…(--peers)")
             .given(listed).removing("cp-2").never(.neededAddress)
             .given(listed).never(.neededAddress)
+        let allowing = { (cidr: String) in
+            let rule: FakeAPIJSONValue = ["to": [["ipBlock": ["cidr": .string(cidr)]]]]
+            return TestCluster.withServers(3)
+                .object("NetworkPolicy", "shop/api", api: "networking.k8s.io/v1", ["spec": ["egress": [rule]]])
+        }
+        PlanCase("a NetworkPolicy that allows exactly a node's address matters only if the node goes for good")
+            .given(allowing("10.0.0.1/32")).removing("cp-1").warns(.neededAddress).saying("…NetworkPolicy shop/api")
+            .given(allowing("10.0.0.1/24")).removing("cp-1").never(.neededAddress)
+            .given(allowing("10.0.0.1/32")).never(.neededAddress)
         for lease in ["kube-system/cilium-l2announce-shop", "edge/keepalived"] {
             PlanCase("the holder of a Lease is named and leaves last: \(lease)")
                 .given(TestCluster.withServers(3).lease(lease, heldBy: "cp-1"))

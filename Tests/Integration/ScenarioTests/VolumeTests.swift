@@ -51,7 +51,23 @@ private enum VolumeAttachmentCases {
         ("vsphereVolume", "volumePath", "csi.vsphere.vmware.com"),
     ]
 
+    /// A pod on `w-1`, whose volume has a VolumeAttachment with this status for each of these nodes.
+    static func attached(_ statuses: [String: FakeAPIJSONValue]) -> TestCluster {
+        let cluster = TestCluster(workers: 3).volume("disk").claim("shop/data", to: "disk")
+            .workload("shop/wiki", on: ["w-1"], spec: SpecBuilder.mounting("data"))
+        return statuses.reduce(cluster) { cluster, entry in
+            let spec: FakeAPIJSONValue = ["nodeName": .string(entry.key), "source": ["persistentVolumeName": "disk"]]
+            let fields: FakeAPIJSONValue = ["spec": spec, "status": entry.value]
+            return cluster.object("VolumeAttachment", "csi-\(entry.key)", api: "storage.k8s.io/v1", fields)
+        }
+    }
+
     @PlanCases static var cases: [PlanCase] {
+        let stuck: FakeAPIJSONValue = ["attached": true, "detachError": ["message": "no such machine"]]
+        PlanCase("a volume that fails to detach from another node keeps its pod in place")
+            .given(attached(["w-1": ["attached": true], "w-0": stuck]))
+            .obstacles([.evictionForbidden]).saying("…fails to detach from w-0…")
+            .given(attached(["w-1": ["attached": true]]), attached(["w-2": stuck])).obstacles([])
         PlanCase("pods go where their volumes can be attached, and nowhere else")
             .given(attaching(2).databases(on: ["w-1", "w-1", "w-2", "w-3"])).removing("w-1").moves(to: ["w-2", "w-3"])
             .redirected(to: "w-2").isRefused(at: "w-2", .volumeLimit(driver: csi, volumes: 3, limit: 2))

@@ -15,13 +15,9 @@ struct RealWorldCaseTests {
                 try FileManager.default.copyItem(atPath: files.appending(path: file).path, toPath: scratch.path(file))
             }
             for run in situation.runs {
-                let command = try #require(run.run)
-                let result = try await scratch.tool.shell("evenkeel() { \"$0\" \"$@\"; }\n" + command)
-                #expect(result.status == .exited(run.exit ?? 0), "\(command): \(result.errors)")
+                let result = try await scratch.tool.shell("evenkeel() { \"$0\" \"$@\"; }\n" + run.run)
+                #expect(result.status == .exited(run.exit ?? 0), "\(run.run): \(result.errors)")
                 try check(result, run)
-                guard let notYet = run.notYet else { continue }
-                let reason = try #require(notYet.because)
-                withKnownIssue("\(name): \(reason)") { try check(result, notYet) }
             }
         }
     }

@@ -62,7 +62,7 @@ struct DeviceReadingTests {
     @Test(arguments: [false, true])
     func `a missing permission to list taint rules is reported only if pods claim devices`(isClaimed: Bool) async throws
     {
-        let missed = try await read(rules: .forbidden, isClaimed: isClaimed).missedChecks.map { "\($0.message)" }
+        let missed = try await read(rules: .forbidden, isClaimed: isClaimed).missedChecks().map { "\($0.message)" }
         let message = "could not check which devices are free: no permission to list devicetaintrules"
         #expect(missed == (isClaimed ? [message] : []))
     }

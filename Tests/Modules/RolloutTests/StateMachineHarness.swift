@@ -14,6 +14,7 @@ struct StateMachineHarness {
     var nodes = ["a", "b", "c"].map { Node(name: $0, allocatable: ResourceAmounts(cpu: 4000, pods: 10)) }
     var pods: [Pod]
     var budgets: [DisruptionBudget] = []
+    var volumes: [Volume] = []
     var workloads = [Workload(id: web, replicas: 2)]
     var serviceGroups: [WorkloadID: [WorkloadID]] = [:]
     var sharedServices = SharedServices()
@@ -70,7 +71,13 @@ struct StateMachineHarness {
 
     /// Advances the clock by `duration`, and sends the current cluster to the state machine.
     @discardableResult mutating func observe(after duration: Duration = .zero) -> [RunEffect] {
-        var cluster = Cluster(nodes: nodes.map(cordoned), pods: pods, workloads: workloads, budgets: budgets)
+        var cluster = Cluster(
+            nodes: nodes.map(cordoned),
+            pods: pods,
+            workloads: workloads,
+            budgets: budgets,
+            volumes: volumes
+        )
         (cluster.effectiveServerVersions, cluster.serviceGroups) = (servers, serviceGroups)
         cluster.sharedServices = sharedServices
         return handle(.observed(cluster), after: duration)

@@ -114,6 +114,41 @@ struct SurpriseTests {
         #expect(machine.record(.waveFinished(wave: 1)) == [next])
     }
 
+    @Test(arguments: ["b", "c"])
+    func `after a webhook has denied a drain, only a node without pods of that workload starts`(other: String) {
+        let pods: [Pod] = .web(on: "a", other)
+        let denial = RunEvent.evictionRefused(
+            node: "a",
+            pod: pods[0].id,
+            uid: pods[0].uid,
+            reason: "denied",
+            retryAt: StateMachineHarness.start + .seconds(60)
+        )
+        var machine = StateMachineHarness([["a"], ["b"]], pods: pods)
+            .begun([.cordoned(node: "a"), denial, .failed(.draining, "not drained"), .uncordoned(node: "a")])
+        let reason = "evictions of \(StateMachineHarness.web) were denied on a, so the drain of b is likely to fail too"
+        let next: RunEffect = other == "b" ? .record(.drifted(reason: "\(reason)")) : .validateWave(wave: 2)
+        #expect(machine.record(.waveFinished(wave: 1)) == [next])
+    }
+
+    @Test(arguments: ["old", "new"])
+    func `no node starts after the claim of an evicted pod has got another volume`(name: String) {
+        let claim = ClaimID(namespace: "shop", name: "data")
+        var machine = StateMachineHarness([["a"], ["b"]], pods: .web(on: "a", "c")).begun([.cordoned(node: "a")]) {
+            $0.pods[0].claims = [claim.name]
+            $0.volumes = [Volume(claim: claim, binding: .bound(volume: "old"))]
+        }
+        machine.pods[0].node = "c"
+        machine.volumes[0].binding = .bound(volume: name)
+        machine.observe()
+        let next = machine.record(.maintained("a") + [.waveFinished(wave: 1)])
+        let reason = """
+            PVC shop/data was recreated after the eviction of its pod, and is bound to new instead of old; check its \
+            data before you resume
+            """
+        #expect(next == [name == "new" ? .record(.drifted(reason: "\(reason)")) : .validateWave(wave: 2)])
+    }
+
     @Test func `no pod is evicted while the controller manager is down`() {
         let manager = Pod.named("kube-controller-manager-c", on: "c", of: .shop("Node", "c")) { $0.isMirror = true }
         var machine = StateMachineHarness(pods: .web(on: "a", "b") + [manager]).begun()

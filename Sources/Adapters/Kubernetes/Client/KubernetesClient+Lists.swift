@@ -69,6 +69,9 @@ extension KubernetesClient {
                 // The finding about a Job says so if its JobSet matters, and could not be read.
                 all.notes.remove(.notPermitted(kind: WatchedResourceKind.jobSets.plural))
             }
+            if all.storage.all.contains(where: { $0.attachesToOneNode && $0.driver != nil }) {
+                all.merge(try await list(.attachments, retryPolicy, keepsObjects: keepsObjects).collector)
+            }
             if all.pods.contains(where: \.isVirtualMachine) {
                 all.merge(try await list(.virtualMachines, retryPolicy, keepsObjects: keepsObjects).collector)
                 // The plan says which virtual machines it could not read.

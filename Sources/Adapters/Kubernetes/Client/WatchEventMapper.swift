@@ -150,7 +150,7 @@ extension WatchEventMapper.WatchedObjectCache {
             return storage.unboundClaims.map { .volume(storage.volume($0)) }
         case .lease(let lease): return changes(by: lease, gone: gone)
         case .apiHosts, .webhooks, .service, .ingress, .quota, .storageDriver, .storagePool, .recommendation,
-            .autoscaler, .jobSet, .virtualMachine, .nodePolicy:
+            .autoscaler, .jobSet, .virtualMachine, .nodePolicy, .attachment:
             return []
         }
     }

@@ -1,3 +1,5 @@
+import ClusterModel
+
 /// A kind of object that is listed and watched.
 struct WatchedResourceKind: Sendable, Hashable {
     var type: KubernetesObjectType
@@ -48,6 +50,7 @@ struct WatchedResourceKind: Sendable, Hashable {
             ("CSIDriver", "storage.k8s.io/v1", "csidrivers"),
             ("CSIStorageCapacity", "storage.k8s.io/v1", "csistoragecapacities"),
             ("HorizontalPodAutoscaler", "autoscaling/v2", "horizontalpodautoscalers"),
+            ("NetworkPolicy", "networking.k8s.io/v1", SnapshotWarning.networkPolicies),
         ]
         return kinds.map { kind, apiVersion, plural in
             let type = KubernetesObjectType(kind: kind, apiVersion: apiVersion)
@@ -80,6 +83,13 @@ struct WatchedResourceKind: Sendable, Hashable {
     static let ingresses = WatchedResourceKind(
         type: KubernetesObjectType(kind: "Ingress", apiVersion: "networking.k8s.io/v1"),
         plural: "ingresses",
+        isOptional: true,
+        isListOnly: true
+    )
+
+    static let attachments = WatchedResourceKind(
+        type: KubernetesObjectType(kind: VolumeAttachment.kind, apiVersion: "storage.k8s.io/v1"),
+        plural: "volumeattachments",
         isOptional: true,
         isListOnly: true
     )

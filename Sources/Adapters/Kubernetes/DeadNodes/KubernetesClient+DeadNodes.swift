@@ -60,8 +60,10 @@ extension KubernetesClient: PoweredOffNodeAPI {
 
     /// The number of VolumeAttachments of a node. Nil if the user may not list them.
     private func attachedVolumes(of node: String) async throws -> Int? {
-        let path = "/apis/storage.k8s.io/v1/volumeattachments"
-        let request = APITransport.Request(path: path, purpose: "list volumeattachments")
+        let request = APITransport.Request(
+            path: WatchedResourceKind.attachments.path,
+            purpose: "list volumeattachments"
+        )
         do {
             return try await writeRetryPolicy.run {
                 try await self.getIfExists(request) { cursor in

@@ -54,11 +54,18 @@ final class JSONParseCache {
             let duties = ControlPlane.Components(pod, isInHostNetwork: isInHostNetwork, json: start)
             if let duties { pod.components = duties }
         }
-        let hasFolders = pod.hasEmptyDir || !reading.ephemeralVolumes.isEmpty || reading.security.hasHostPath
+        let mayBeDatabase = pod.images.contains { DatabaseImage.named($0.shortName) != nil }
+        let hasFolders =
+            pod.hasEmptyDir || !reading.ephemeralVolumes.isEmpty || reading.security.hasHostPath || mayBeDatabase
         if hasFolders, pod.drainBehavior != .stays {
             let folders = NodeLocalDataVolumes(ofPodAt: start)
             if let folder = folders.emptyDirFolder(ofPodWith: pod.labels) { pod.emptyDirFolder = folder }
-            pod.hasEmptyDir = pod.emptyDirFolder != nil || folders.hasEmptyDirWithUnknownMount
+            if mayBeDatabase, pod.emptyDirFolder?.content ?? .unknown == .unknown, let folder = folders.unmountedFolder
+            {
+                pod.emptyDirFolder = folder
+            }
+            pod.hasEmptyDir =
+                pod.emptyDirFolder.map { $0.content != .unmounted } ?? folders.hasEmptyDirWithUnknownMount
             if let folder = folders.hostFolder { pod.hostFolder = folder }
         }
         let make = PartiallyParsedPodSpec(pod, reading, self)

@@ -87,6 +87,7 @@ struct KubernetesObjectCollector: Sendable {
             add(object, from: start, shared)
         } else {
             if type.kind == "ConfigMap" { preUpgradeFacts.readConfiguration(cursor) }
+            if type.kind == "NetworkPolicy" { preUpgradeFacts.readNetworkPolicy(cursor) }
             try cursor.skip()
         }
         if recent.hasAddresses { preUpgradeFacts.readAddresses(of: type, json: start, to: cursor.offset) }
@@ -173,6 +174,7 @@ struct KubernetesObjectCollector: Sendable {
         case .storageDriver(let driver):
             if driver.reportsCapacity { storage.capacityReportingDrivers.insert(driver.name) }
             storage.attachRequiredByDriver[driver.name] = driver.attachRequired
+        case .attachment(let attachment): storage.attachments[attachment.volume, default: []].insert(attachment)
         case .storagePool(let pool): storage.storageCapacities[pool.id] = pool
         case .revision(let revision): owners.revisions[revision.id] = revision.template
         case .volumeLimits(let limits):
@@ -228,6 +230,7 @@ struct KubernetesObjectCollector: Sendable {
         storage.driverTopologyKeys.formUnion(other.storage.driverTopologyKeys)
         storage.capacityReportingDrivers.formUnion(other.storage.capacityReportingDrivers)
         storage.attachRequiredByDriver.merge(other.storage.attachRequiredByDriver) { _, last in last }
+        storage.attachments.merge(other.storage.attachments) { $0.union($1) }
         storage.storageCapacities.merge(other.storage.storageCapacities) { _, last in last }
         namespaces.merge(other.namespaces) { _, last in last }
         clusterIDs.formUnion(other.clusterIDs)

@@ -18,7 +18,7 @@ struct KubernetesObjectType: Hashable, Sendable {
         "Service": "", "ResourceQuota": "", "ValidatingWebhookConfiguration": "admissionregistration.k8s.io",
         "MutatingWebhookConfiguration": "admissionregistration.k8s.io", "VerticalPodAutoscaler": "autoscaling.k8s.io",
         "HorizontalPodAutoscaler": "autoscaling", "DeviceTaintRule": "resource.k8s.io", "Ingress": "networking.k8s.io",
-        "JobSet": "jobset.x-k8s.io", "VirtualMachineInstance": "kubevirt.io",
+        "JobSet": "jobset.x-k8s.io", "VirtualMachineInstance": "kubevirt.io", "VolumeAttachment": "storage.k8s.io",
     ].merging(NodePolicyKind.all.map { ($0.type.kind, String($0.type.apiVersion.prefix { $0 != "/" })) }) { $1 }
 
     static let controllers: Set<String> = [

@@ -19,6 +19,7 @@ enum ParsedKubernetesObject {
     case nodePolicy(name: String, NodePolicy?)
     case storageClass(StorageClass)
     case storageDriver(CSIDriver)
+    case attachment(VolumeAttachment)
     case storagePool(CSIStorageCapacity)
     case namespace(String, labels: Labels, uid: String)
     case lease(LeaderLease)
@@ -64,6 +65,7 @@ enum ParsedKubernetesObject {
         case "PersistentVolume": return .volume(try PersistentVolume(json: &cursor, shared))
         case "StorageClass": return .storageClass(try StorageClass(json: &cursor, shared))
         case "CSIDriver": return .storageDriver(try CSIDriver(json: &cursor, shared))
+        case VolumeAttachment.kind: return .attachment(try VolumeAttachment(json: &cursor, shared))
         case "CSIStorageCapacity": return .storagePool(try CSIStorageCapacity(json: &cursor, shared))
         case "Namespace": return try readNamespace(&cursor, shared)
         case "ValidatingWebhookConfiguration", "MutatingWebhookConfiguration":
@@ -143,6 +145,7 @@ enum ParsedKubernetesObject {
         case .volume(let volume): volume.name
         case .storageClass(let storageClass): storageClass.name
         case .storageDriver(let driver): driver.name
+        case .attachment(let attachment): attachment.name
         case .storagePool(let pool): pool.id.name
         case .namespace(let name, _, _): name
         case .lease(let lease): lease.id.name

@@ -17,6 +17,9 @@ package enum SnapshotWarning: Hashable, Sendable {
 }
 
 extension SnapshotWarning {
+    /// Only the removal of a node needs this kind.
+    package static let networkPolicies = "networkpolicies"
+
     package var message: LocalizableMessage {
         switch self {
         case .unknownNode(let pod, let node):

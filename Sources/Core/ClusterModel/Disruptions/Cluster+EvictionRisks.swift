@@ -12,6 +12,8 @@ package struct EvictionRiskFinder: Sendable {
     /// The volumes whose only storage replica is on the same node as their pod. Maps each claim to the name of its
     /// PersistentVolume.
     private let volumesWithOnlyLocalReplica: [ClaimID: String]
+    /// Maps a claim to the node from which its volume fails to detach.
+    private let stuckAttachments: [ClaimID: String]
     /// By pod: why its virtual machine must stay.
     private var virtualMachineRisks: [PodID: EvictionRisk] = [:]
     /// Some StatefulSets might recreate a pod with a different revision, for example during a rolling update. These are
@@ -47,6 +49,7 @@ package struct EvictionRiskFinder: Sendable {
         volumesWithOnlyLocalReplica = cluster.volumes.compactMapValues {
             $0.onlyReplica == .onPodNode ? $0.boundName : nil
         }
+        stuckAttachments = cluster.volumes.compactMapValues(\.nodeOfStuckAttachment)
         nodes = unpinnedLocalVolumes.isEmpty ? [] : cluster.nodes
         let revisions = cluster.workloads.compactMapValues(\.revisions)
         self.revisions = revisions
@@ -72,8 +75,11 @@ package struct EvictionRiskFinder: Sendable {
         var caveats = pod.evictionRisks
         if let reason = uncountedDevices[pod.id] { caveats.append(.devices(reason)) }
         if !unpinnedLocalVolumes.isEmpty, let risk = unpinnedVolumeRisk(of: pod) { caveats.append(risk) }
-        if !volumesWithOnlyLocalReplica.isEmpty, let volume = pod.firstClaimedVolume(in: volumesWithOnlyLocalReplica) {
+        if !volumesWithOnlyLocalReplica.isEmpty, let volume = pod.firstValue(in: volumesWithOnlyLocalReplica) {
             caveats.append(.onlyReplica(of: volume))
+        }
+        if !stuckAttachments.isEmpty, let node = pod.firstValue(in: stuckAttachments) {
+            caveats.append(.stuckAttachment(on: node))
         }
         if !virtualMachineRisks.isEmpty, let risk = virtualMachineRisks[pod.id] { caveats.append(risk) }
         if !revisions.isEmpty, let risk = revisionRisk(of: pod) { caveats.append(risk) }
@@ -127,7 +133,7 @@ package struct EvictionRiskFinder: Sendable {
     /// replacement pod on a node without the data.
     private func unpinnedVolumeRisk(of pod: Pod) -> EvictionRisk? {
         let requirements = SchedulingRequirements(of: pod)
-        guard let volume = pod.firstClaimedVolume(in: unpinnedLocalVolumes),
+        guard let volume = pod.firstValue(in: unpinnedLocalVolumes),
             nodes.contains(where: {
                 $0.name != pod.node && requirements.mismatch(with: $0, afterMaintenance: true) == nil
             })
@@ -160,8 +166,7 @@ package struct EvictionRiskFinder: Sendable {
     /// the pod's spec matters then.
     package var hasOnlySpecRisks: Bool {
         uncountedDevices.isEmpty && blockingPods.isEmpty && unpinnedLocalVolumes.isEmpty
-            && volumesWithOnlyLocalReplica.isEmpty
-            && revisions.isEmpty
+            && volumesWithOnlyLocalReplica.isEmpty && stuckAttachments.isEmpty && revisions.isEmpty
             && virtualMachineRisks.isEmpty && strictNamespaces.isEmpty && exceededQuotas.isEmpty
             && unavailableWebhooks.isEmpty && ownWebhooks.isEmpty
             && unavailableComponents.isEmpty && refusedTemplates.isEmpty
@@ -245,6 +250,13 @@ extension EvictionRisk {
         )
     }
 
+    fileprivate static func stuckAttachment(on node: String) -> EvictionRisk {
+        .forbidden(
+            why: "its volume fails to detach from \(node), so the replacement pod would get a Multi-Attach error",
+            fix: "resolve the detachError of that VolumeAttachment: \(command: "kubectl describe volumeattachments")"
+        )
+    }
+
     fileprivate static func onlyReplica(of volume: String) -> EvictionRisk {
         .forbidden(
             why:
@@ -266,8 +278,8 @@ extension Volume {
 }
 
 extension Pod {
-    /// Looks up the pod's claims in `volumes`, and returns the first volume name that is found.
-    fileprivate func firstClaimedVolume(in volumes: [ClaimID: String]) -> String? {
-        claims.lazy.compactMap { volumes[ClaimID(namespace: id.namespace, name: $0)] }.first
+    /// Looks up the pod's claims, and returns the first value that is found.
+    fileprivate func firstValue(in byClaim: [ClaimID: String]) -> String? {
+        claims.lazy.compactMap { byClaim[ClaimID(namespace: id.namespace, name: $0)] }.first
     }
 }

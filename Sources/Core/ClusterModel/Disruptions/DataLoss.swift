@@ -2,6 +2,10 @@
 package enum DataLoss: Hashable, Sendable {
     /// A directory, or a disk of a virtual machine, that is deleted with the pod.
     case emptyDir(String)
+    /// A directory in the file system of a container.
+    case unmounted(String)
+    /// The pod has to wait for the node with its local volume, and a controller deletes the claims of such pods.
+    case deletedClaim(ClaimID, by: ClaimDeleter)
     /// A directory of the node. The replacement pod may start on another node.
     case hostPath(String)
     /// The replacement pod opens the data with another image, which might convert it irreversibly.
@@ -10,10 +14,7 @@ package enum DataLoss: Hashable, Sendable {
 
 extension Pod {
     /// False if `Cluster.dataLosses(onEvicting:)` is certainly empty. It is a quick test for the pods of a large cluster.
-    package var mayLoseData: Bool {
-        emptyDirFolder != nil || hostFolder != nil || isVirtualMachine
-            || !claims.isEmpty && !replacement.evictionRisks.isEmpty
-    }
+    package var mayLoseData: Bool { emptyDirFolder != nil || hostFolder != nil || isVirtualMachine || !claims.isEmpty }
 }
 
 extension Cluster {
@@ -24,7 +25,14 @@ extension Cluster {
             return virtualMachine(in: pod).diskLostOnEviction.map { [.emptyDir($0)] } ?? []
         }
         var losses: [DataLoss] = []
-        if let folder = pod.emptyDirFolder, holdsData(folder, of: pod) { losses.append(.emptyDir(folder.path)) }
+        if let folder = pod.emptyDirFolder, holdsData(folder, of: pod) {
+            losses.append(folder.content == .unmounted ? .unmounted(folder.path) : .emptyDir(folder.path))
+        }
+        if let deleter = upgradeCheckData.claimDeleters.first(where: { $0.governs(pod) }),
+            let volume = volumes(of: pod).first(where: { $0.isLocal && !$0.nodeAffinity.isEmpty })
+        {
+            losses.append(.deletedClaim(volume.claim, by: deleter))
+        }
         if let folder = pod.hostFolder, !isOneOfEqualReplicas(pod), mayStartElsewhere(pod) {
             losses.append(.hostPath(folder))
         }
@@ -49,7 +57,7 @@ extension Cluster {
         guard let workload = pod.workload else { return false }
         switch folder.content {
         case .data: return true
-        case .probablyData: return !isOneOfEqualReplicas(pod)
+        case .probablyData, .unmounted: return !isOneOfEqualReplicas(pod)
         case .unknown: return workload.kind == "StatefulSet" && pod.claims.isEmpty
         }
     }

@@ -31,6 +31,8 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
     package var unreadNodes: [String: String] = [:]
     /// The settings that name hosts, by the node that has them, or by "" for the cluster. Every plan uses these.
     package var addressSettings: [String: Set<AddressSetting>] = [:]
+    /// Every plan uses these too.
+    package var claimDeleters: [ClaimDeleter] = []
     /// True if a ConfigMap of a system namespace was read.
     package var hasConfigMaps = false
     /// The programs that run from images of the distribution, each with its tag.
@@ -46,6 +48,7 @@ package struct PreUpgradeClusterFacts: Hashable, Sendable {
         objectsByRemovedFeature.merge(other.objectsByRemovedFeature) { $0.union($1) }
         objectsByRemovedAPI.merge(other.objectsByRemovedAPI) { $0.union($1) }
         addressSettings.merge(other.addressSettings) { $0.union($1) }
+        claimDeleters += other.claimDeleters.filter { !claimDeleters.contains($0) }
         hasConfigMaps = hasConfigMaps || other.hasConfigMaps
         packagedPrograms.formUnion(other.packagedPrograms)
         deprecatedAPIs += other.deprecatedAPIs

@@ -12,10 +12,10 @@ package struct UpgradeCheckSkippedWarning: Hashable, Sendable {
 
 extension Cluster {
     /// The checks that were skipped because the user has no permission to list some kind of object.
-    package var missedChecks: [UpgradeCheckSkippedWarning] {
+    package func missedChecks(removesNodes: Bool = false) -> [UpgradeCheckSkippedWarning] {
         let refused = notes.compactMap { note -> String? in
             if case .notPermitted(let kind) = note { kind } else { nil }
-        }
+        }.filter { removesNodes || $0 != SnapshotWarning.networkPolicies }
         let byCheck = Dictionary(grouping: refused.sorted()) { kind in
             Self.checks.first { $0.kinds.contains(kind) }?.name ?? "the rules that depend on \(kind)"
         }
@@ -32,13 +32,14 @@ extension Cluster {
         ("admission webhooks", ["validatingwebhookconfigurations", "mutatingwebhookconfigurations"]),
         ("which pods back a Service or a webhook", ["services"]),
         ("which registries are behind an Ingress", ["ingresses"]),
+        ("which NetworkPolicies list a node's address", [SnapshotWarning.networkPolicies]),
         ("quotas", ["resourcequotas"]),
         ("autoscalers", ["horizontalpodautoscalers", "verticalpodautoscalers"]),
         (
             "where volumes can be used",
             [
                 "persistentvolumeclaims", "persistentvolumes", "storageclasses", "csinodes", "csidrivers",
-                "csistoragecapacities",
+                "csistoragecapacities", "volumeattachments",
             ]
         ),
         (

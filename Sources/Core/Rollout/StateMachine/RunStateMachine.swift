@@ -18,7 +18,10 @@ package struct RunStateMachine: Sendable {
         for case .cordon(let node) in effects { run.recordCordonRequest(of: node) }
         // The watch can show the pod as Terminating before the eviction has its answer.
         for case .evict(_, let id, _) in effects {
-            if let pod = run.cluster?.pod(id) { run.session.surprises.members.record(evictionOf: pod) }
+            guard let cluster = run.cluster, let pod = cluster.pod(id) else { continue }
+            run.session.surprises.members.record(evictionOf: pod)
+            // The pod of a node that leaves for good needs a new claim for a local volume.
+            if run.spec.returnsNodes { run.session.surprises.claims.record(evictionOf: pod, in: cluster.snapshot) }
         }
         return effects.map { if case .record(let event) = $0 { Inquiry.effect(recording: event, in: run) } else { $0 } }
     }
@@ -87,6 +90,7 @@ package struct RunStateMachine: Sendable {
         run.session.surprises.lostAPI = LostAPI(seeing: snapshot)
         run.session.surprises.outages.trackAllNodes(in: run)
         run.session.surprises.controllerManager.track(snapshot, at: run.now)
+        for volume in snapshot.volumes.values { run.session.surprises.claims.track(volume) }
         PodTracking.trackAllPods(in: &run)
         for node in run.nodes.keys { run.session.cordons.confirm(node, run.recorded, run.cluster) }
         run.session.cordons.checkCordonOwners(in: run)
@@ -106,6 +110,7 @@ package struct RunStateMachine: Sendable {
         case .nodeGone(let node):
             run.comparison.returnedNodes.trackNotReadyTimes(of: [node], in: run)
             run.session.surprises.outages.track([node], in: run)
+        case .volume(let volume): run.session.surprises.claims.track(volume)
         case .pod(let pod):
             run.session.surprises.members.forget(recovered: pod)
             guard let node = pod.node else { return }

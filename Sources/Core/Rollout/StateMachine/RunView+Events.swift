@@ -62,7 +62,9 @@ extension RunView {
             session.earlyStarts.resetDelay()
         case .beforeDrainFinished, .afterReturnFinished: session.commands.apply(event)
         case .nodeFailed(_, .draining, _):
-            if let cluster { session.surprises.budgets.record(failedDrainOf: node, cluster) }
+            guard let cluster, let progress = nodes[node] else { return }
+            session.surprises.budgets.record(failedDrainOf: node, cluster)
+            session.surprises.refusals.record(failedDrainOf: node, progress, cluster)
         case .podFailed(_, let pod, _):
             comparison.podTraits.suspect(pod)
             comparison.maintainedPods.suspect(pod)

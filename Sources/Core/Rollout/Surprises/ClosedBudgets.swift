@@ -9,8 +9,7 @@ struct ClosedBudgets: Sendable {
     /// Call this when the node's drain has failed, and before its uncordon opens the PDBs again.
     mutating func record(failedDrainOf node: String, _ cluster: WatchedClusterCache) {
         for pod in cluster.pods(on: node) where pod.isEvictable && !pod.terminating {
-            let closed = cluster.budgets(of: pod).filter { cluster.count(under: $0).allowed(by: $0) <= 0 }
-            failedDrains += closed.map { (node, $0) }
+            failedDrains += cluster.closedBudgets(of: pod).map { (node, $0) }
         }
     }
 
@@ -23,5 +22,11 @@ struct ClosedBudgets: Sendable {
             }
         }
         return nil
+    }
+}
+
+extension WatchedClusterCache {
+    func closedBudgets(of pod: Pod) -> [DisruptionBudget] {
+        budgets(of: pod).filter { count(under: $0).allowed(by: $0) <= 0 }
     }
 }

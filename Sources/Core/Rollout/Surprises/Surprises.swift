@@ -4,13 +4,20 @@ import ClusterModel
 struct Surprises: Sendable {
     var outages = OutsideOutages()
     var budgets = ClosedBudgets()
+    var refusals = RefusingWorkloads()
+    var claims = ReboundClaims()
     var members = ReplacedMembers()
     var lostAPI = LostAPI()
     var controllerManager = ControllerManagerOutage()
 
     /// False if each node has to wait for its own wave, where ``WaitForSurprises`` decides.
     func allowsEarlyStarts(_ cluster: WatchedClusterCache) -> Bool {
-        budgets.isEmpty && members.missingMember(in: cluster) == nil
+        budgets.isEmpty && refusals.isEmpty && claims.objection == nil && members.missingMember(in: cluster) == nil
+    }
+
+    fileprivate func objection(toDrainOf nodes: [String], _ cluster: WatchedClusterCache) -> LocalizableMessage? {
+        claims.objection ?? budgets.objection(toDrainOf: nodes, cluster)
+            ?? refusals.objection(toDrainOf: nodes, cluster)
     }
 }
 
@@ -18,7 +25,7 @@ struct WaitForSurprises: StartRule {
     func decide(before work: UpcomingWork, in run: inout RunView) -> Decision? {
         let pending = work.nodes.filter { run.nodes[$0]?.phase == .pending }
         guard let cluster = run.cluster, !pending.isEmpty else { return nil }
-        if let reason = run.session.surprises.budgets.objection(toDrainOf: pending, cluster) {
+        if let reason = run.session.surprises.objection(toDrainOf: pending, cluster) {
             return .record(.drifted(reason: reason))
         }
         guard let member = run.session.surprises.members.missingMember(in: cluster) else { return nil }

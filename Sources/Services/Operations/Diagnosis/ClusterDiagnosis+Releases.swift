@@ -29,7 +29,7 @@ extension ClusterDiagnosis {
         let check = ReleaseCompatibilityCheck(cluster, servers: Set(servers))
         let addOns = AddOnCompatibilityCheck(cluster, isManaged: servers.isEmpty)
         let isAllRead =
-            report.skippedChecks.isEmpty && cluster.missedChecks.isEmpty
+            report.skippedChecks.isEmpty && cluster.missedChecks().isEmpty
             && cluster.upgradeCheckData.failedQueries.isEmpty
             && cluster.upgradeCheckData.unreadNodes.isEmpty
         for minor in (server.minor + 1)...(server.minor + Self.minorsToCheck) {

@@ -78,7 +78,7 @@ package struct ClusterDiagnosis: Encodable {
                 "make sure that you have the required permissions and the API server is responding, then retry"
             )
         }
-        for missed in cluster.missedChecks + cluster.upgradeCheckData.missedChecks { add(missed) }
+        for missed in cluster.missedChecks() + cluster.upgradeCheckData.missedChecks { add(missed) }
         sort()
     }
 

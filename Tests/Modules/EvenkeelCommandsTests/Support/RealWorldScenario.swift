@@ -5,7 +5,7 @@ import Yams
 
 /// A real-world scenario: the user's files, the user's commands, and the expected results.
 ///
-/// Each scenario is a folder in `Field` with a `case.yaml`. The other files in the folder are inputs of the commands.
+/// Each scenario is a folder in `RealWorldCases` with a `case.yaml`. The other files in the folder are inputs of the commands.
 struct RealWorldScenario: Decodable {
     /// The source of the report. Nil for a common situation.
     let source: String?
@@ -13,9 +13,9 @@ struct RealWorldScenario: Decodable {
     let runs: [ExpectedCommandResult]
 
     /// A command and its expected result. Parts of a plan that are not listed here are not checked.
-    final class ExpectedCommandResult: Decodable {
+    struct ExpectedCommandResult: Decodable {
         /// A shell command line.
-        let run: String?
+        let run: String
         let exit: Int32?
         /// All nodes in the plan, and all nodes that have an obstacle.
         let planned, blocked: [String]?
@@ -32,9 +32,6 @@ struct RealWorldScenario: Decodable {
         /// All findings with the severity warning.
         let warnings: [String]?
         let says, neverSays: [String]?
-        /// Expectations that are correct but do not pass yet. Their `because` field gives the reason.
-        let notYet: ExpectedCommandResult?
-        let because: String?
     }
 
     static let folder = Project.file("Tests/Modules/EvenkeelCommandsTests/RealWorldCases")
@@ -49,10 +46,7 @@ struct RealWorldScenario: Decodable {
         self = try YAMLDecoder().decode(Self.self, from: text)
         let written = try Yams.compose(yaml: text)
         try Self.requireKnownKeys(written, of: self)
-        for (run, node) in zip(runs, written?["runs"]?.array() ?? []) {
-            try Self.requireKnownKeys(node, of: run)
-            try Self.requireKnownKeys(node["notYet"], of: run)
-        }
+        for (run, node) in zip(runs, written?["runs"]?.array() ?? []) { try Self.requireKnownKeys(node, of: run) }
     }
 
     /// Rejects unknown keys, because an expectation with a misspelled key could never fail.

@@ -120,10 +120,10 @@ extension PreUpgradeClusterFacts {
         tryOrLog {
             try cursor.object(at: "spec") { cursor in
                 try cursor.object(at: "template") { cursor in
-                    readImages(ofPodAt: cursor, in: id)
                     var head = ObjectMetadata()
                     var start = cursor
                     try start.object(at: "metadata") { try head.read(&$0) }
+                    readContainers(ofPodAt: cursor, in: id, labels: head.labels)
                     if head.annotations.keys.contains(where: { $0.contains(Self.seccomp) }) {
                         recordUse(.hasSeccompAnnotations, "pods of \(id.kind) \(id.namespace)/\(id.name)")
                     }
@@ -133,8 +133,11 @@ extension PreUpgradeClusterFacts {
         }
     }
 
-    private mutating func readImages(ofPodAt cursor: JSONCursor, in workload: WorkloadID) {
+    private mutating func readContainers(ofPodAt cursor: JSONCursor, in workload: WorkloadID, labels: Labels) {
         for program in ContainerImageAndCommand.all(ofPodAt: cursor) {
+            if let deleter = ClaimDeleter(commandLine: program.commandLine, in: workload, labels: labels) {
+                claimDeleters.append(deleter)
+            }
             add(program.addressSettings(of: "\(workload)"))
             if ["kube-system", "calico-system"].contains(workload.namespace), let name = program.packagedProgram {
                 packagedPrograms.insert(name)
@@ -178,6 +181,12 @@ extension PreUpgradeClusterFacts {
             // each upgrade rewrites the ConfigMap in the newest version.
             arguments += head.name == "kubeadm-config" ? found.filter { $0.name != "apiVersion" } : found
         }
+    }
+
+    /// Reads the single addresses that the rules of a NetworkPolicy allow.
+    mutating func readNetworkPolicy(_ cursor: JSONCursor) {
+        guard let policy = tryOrLog({ try NetworkPolicyHosts(json: cursor) }) else { return }
+        add(policy.hosts.map { AddressSetting(host: $0, name: "NetworkPolicy \(policy.id)", isAlwaysNeeded: false) })
     }
 
     /// Finds IP addresses with leading zeros, such as `010.0.0.5`. Newer Kubernetes rejects them, because some programs

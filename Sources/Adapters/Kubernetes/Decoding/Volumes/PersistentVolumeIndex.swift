@@ -11,6 +11,8 @@ struct PersistentVolumeIndex: Sendable {
     var capacityReportingDrivers: Set<String> = []
     var attachRequiredByDriver: [String: Bool] = [:]
     var storageCapacities: [PodID: CSIStorageCapacity] = [:]
+    /// By PersistentVolume.
+    var attachments: [String: Set<VolumeAttachment>] = [:]
 
     var all: [Volume] { claims.values.map(volume) }
 
@@ -59,8 +61,16 @@ struct PersistentVolumeIndex: Sendable {
             // refuses it.
             let isLost = bound?.isTerminating == true && volume.driver != nil && isAttached
             volume.deletion = claim.isTerminating ? .claim : isLost ? .volume : nil
+            if volume.attachesToOneNode { volume.nodeOfStuckAttachment = nodeOfStuckAttachment(of: claim.volume) }
         }
         return volume
+    }
+
+    /// An error during an ordinary move passes before the next node attaches the volume, and does not count.
+    private func nodeOfStuckAttachment(of volume: String) -> String? {
+        let all = attachments[volume, default: []]
+        guard all.contains(where: { $0.isAttached && !$0.hasDetachError }) else { return nil }
+        return all.filter(\.hasDetachError).map(\.node).min()
     }
 
     private func attaches(_ driver: String) -> Bool {

@@ -120,6 +120,11 @@ extension FieldAllowlist {
         "CSIDriver": [
             "metadata": plainHead, "spec": .object(["storageCapacity": .verbatim, "attachRequired": .verbatim]),
         ],
+        VolumeAttachment.kind: [
+            "metadata": plainHead,
+            "spec": .object(["nodeName": .name, "source": .object(["persistentVolumeName": .name])]),
+            "status": .object(["attached": .verbatim, "detachError": .presence]),
+        ],
         "CSIStorageCapacity": [
             "metadata": plainHead, "storageClassName": .name, "capacity": .verbatim, "maximumVolumeSize": .verbatim,
             "nodeTopology": selector,

@@ -86,6 +86,7 @@ package struct KubernetesSnapshot: ExportableClusterSnapshot {
         let (aliases, objects) = (NameAnonymizer(), try objectsWithKeptImages())
         _ = try objects.anonymized(aliases)
         for setting in storedFacts.addressSettings.values.joined() { _ = setting.renamed(aliases) }
+        for deleter in storedFacts.claimDeleters { _ = deleter.renamed(aliases) }
         aliases.assignAliases()
         var snapshot = self
         snapshot.objects = try objects.anonymized(aliases)

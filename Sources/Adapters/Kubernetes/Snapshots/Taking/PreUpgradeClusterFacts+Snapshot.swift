@@ -22,11 +22,21 @@ extension PreUpgradeClusterFacts {
         let addresses = addressSettings.values.joined().map {
             object([("host", $0.host), ("name", $0.name), ("isAlwaysNeeded", "\($0.isAlwaysNeeded)")])
         }
+        let deleters = claimDeleters.isEmpty ? "" : ",\"claimDeleters\":\(list(claimDeleters.map(json(of:))))"
         return """
             {"arguments":\(list(arguments)),"addOns":\(list(addOns)),"uses":{\(uses.joined(separator: ","))},\
             "addresses":\(list(addresses.sorted())),"hasConfigMaps":\(hasConfigMaps),\
             "packaged":\(list(packagedPrograms.sorted().map(quoted))),\
-            "seenNodes":\(list(inspectedNodes.sorted().map(quoted))),"isOfKubeadm":\(isKubeadm)\(installers)\(unread)}
+            "seenNodes":\(list(inspectedNodes.sorted().map(quoted))),"isOfKubeadm":\(isKubeadm)\
+            \(installers)\(unread)\(deleters)}
+            """
+    }
+
+    private func json(of deleter: ClaimDeleter) -> String {
+        let labels = object(deleter.labels.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
+        return """
+            {"workload":\(quoted(deleter.workload)),"flag":\(quoted(deleter.flag)),\
+            "namespace":\(quoted(deleter.namespace)),"labels":\(labels)}
             """
     }
 
@@ -70,6 +80,7 @@ extension PreUpgradeClusterFacts {
                     )
                     addressSettings["", default: []].insert(setting)
                 }
+            case "claimDeleters": claimDeleters = try cursor.list { try ClaimDeleter(json: &$0) }
             case "hasConfigMaps": hasConfigMaps = try cursor.boolean()
             case "packaged": packagedPrograms = Set(try cursor.strings())
             case "seenNodes": inspectedNodes = Set(try cursor.strings())
@@ -91,6 +102,7 @@ extension PreUpgradeClusterFacts {
         for index in arguments.indices { other.arguments[index].node = arguments[index].node.map(aliases.name) }
         other.objectsByRemovedFeature = objectsByRemovedFeature.mapValues { Set($0.map(rename)) }
         other.addressSettings = addressSettings.mapValues { Set($0.map { $0.renamed(aliases) }) }
+        other.claimDeleters = claimDeleters.map { $0.renamed(aliases) }
         other.inspectedNodes = Set(inspectedNodes.map(aliases.name))
         // Replace the error messages with a fixed text, because they contain the real names of the server and the user.
         other.failedQueries = failedQueries.mapValues { _ in
@@ -106,5 +118,29 @@ extension AddressSetting {
         let kind = name.prefix { $0 != " " }
         let rest = aliases.name(String(name.dropFirst(kind.count)))
         return AddressSetting(host: aliases.name(host), name: kind + rest, isAlwaysNeeded: isAlwaysNeeded)
+    }
+}
+
+extension ClaimDeleter {
+    fileprivate init(json cursor: inout JSONCursor) throws {
+        var ahead = cursor
+        let fields = try ahead.map()
+        var labels: Labels = [:]
+        try cursor.object(at: "labels") { labels = try $0.map() }
+        self.init(
+            workload: fields["workload"] ?? "",
+            flag: fields["flag"] ?? "",
+            namespace: fields["namespace"] ?? "",
+            labels: labels
+        )
+    }
+
+    func renamed(_ aliases: NameAnonymizer) -> ClaimDeleter {
+        ClaimDeleter(
+            workload: workload.split(separator: "/").map { aliases.name(String($0)) }.joined(separator: "/"),
+            flag: flag,
+            namespace: aliases.name(namespace),
+            labels: labels.reduce(into: [:]) { $0[aliases.key($1.key)] = aliases.value($1.value, of: $1.key) }
+        )
     }
 }

@@ -3,6 +3,5 @@ situation: "A NetworkPolicy allows egress only to the addresses of the three con
 runs:
   - run: evenkeel plan replace cp-2 --delete-node --snapshot cluster.json.gz --output json
     planned: [cp-2]
-    notYet:
-      because: "the addresses in NetworkPolicies are not compared with those of the nodes"
-      says: ["NetworkPolicy"]
+    findings: ["needed-address cp-2"]
+    says: ["NetworkPolicy"]

@@ -8,7 +8,7 @@ struct DataLossCheck: PreflightCheck {
 
     func run() -> PreflightCheckResult {
         var result = PreflightCheckResult()
-        let mayLoseData = cluster.mapByTemplate { $0.mayLoseData || !$0.claims.isEmpty }
+        let mayLoseData = cluster.mapByTemplate(\.mayLoseData)
         for node in nodes {
             result.obstacles += obstacles(for: context.indexed.evictablePods[node].filter { mayLoseData[$0] }, on: node)
             if !context.request.letsPodsWait { result.obstacles += obstacles(toRemoving: node) }
@@ -34,6 +34,8 @@ struct DataLossCheck: PreflightCheck {
     private static func fix(for loss: DataLoss) -> LocalizableMessage {
         switch loss {
         case .emptyDir: "move the data to a persistent volume, or discard it with a waiver or --delete-emptydir-data"
+        case .unmounted: "back up the data and mount a persistent volume there, or discard the data with a waiver"
+        case .deletedClaim(_, let deleter): "remove \(deleter.flag) for the duration of the maintenance"
         case .hostPath:
             "move the data to a persistent volume, or pin the pod to its node; waive this obstacle if all nodes share the directory"
         case .otherImage:

@@ -10,7 +10,7 @@ struct SnapshotCompletenessCheck: PreflightCheck {
         for kind in Cluster.ObjectKind.allCases where cluster.missingKinds.contains(kind) && isNeeded(kind) {
             result.add(finding(forMissing: kind))
         }
-        for missed in cluster.missedChecks { result.add(Finding(missed)) }
+        result.findings += cluster.missedChecks(removesNodes: !context.request.letsPodsWait).map { Finding($0) }
         result.findings += findingsForSnapshotWarnings()
         return result
     }
