@@ -133,14 +133,12 @@ tracked_connections() {
 has_conntrack() { [ -r /proc/net/nf_conntrack ] || conntrack -C >/dev/null 2>&1; }
 
 # test_arrival NUMBER PORT SOURCE-PORT: the kernel enters a flow in its table only after the firewall has let it pass.
+# The reply of a flow goes to another address than its source if the machine has masqueraded it.
 test_arrival() {
-  if ! has_conntrack; then
-    echo "$1 untestable"
-  elif tracked_connections | grep -q "udp .* sport=$3 dport=$2 "; then
-    echo "$1 open"
-  else
-    echo "$1 lost"
-  fi
+  if ! has_conntrack; then echo "$1 untestable"; return; fi
+  tracked_connections | grep "udp .* sport=$3 dport=$2 " | awk -v number="$1" '
+    NR == 1 { for (i = 1; i <= NF; i++) if (sub(/^(src|dst)=/, "", $i)) address[++count] = $i }
+    END { print number, !NR ? "lost" : address[1] == address[4] ? "open untranslated" : "open translated" }'
 }
 
 # Sets $tool to the program that asks the container runtime of a Kubernetes node. k3s and RKE2 have their own crictl.

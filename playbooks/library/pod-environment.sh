@@ -10,7 +10,7 @@ test_pod_environment() {
   for process in $(processes_of_pod "$3") ''; do [ ! -d "/proc/$process/root/token" ] || break; done
   if [ -z "$process" ]; then echo "$1 untestable"; return; fi
   # The parent is the runtime's shim or monitor, whose limits each container inherits.
-  parent=$(status_field "$process" PPid) root=/proc/$process/root
+  parent=$(status_field "$process" PPid) root=/proc/$process/root uid=$3
   if "pod_has_$2" 2>/dev/null; then echo "$1 open"; else echo "$1 lost"; fi
 }
 
@@ -49,7 +49,18 @@ pod_has_memory() {
 
 # The mask has the 14 capabilities that containerd and Docker give a container by default.
 pod_has_privileges() {
-  [ $((0x$(status_field "$parent" CapBnd) & 0xa80425fb)) = $((0xa80425fb)) ] && [ "$(status_field "$parent" NoNewPrivs)" = 0 ]
+  [ $((0x$(status_field "$parent" CapBnd) & 0xa80425fb)) = $((0xa80425fb)) ] && [ "$(status_field "$parent" NoNewPrivs)" = 0 ] &&
+    has_capabilities_in_base_spec
+}
+
+# The probe pod drops all capabilities, so only containerd's own template shows what other containers get.
+has_capabilities_in_base_spec() {
+  file=$(containerd_settings_file)
+  sed -En "s/^ *base_runtime_spec *= *[\"']([^\"']+).*/\1/p" "${file:-/etc/containerd/config.toml}" | while read -r spec; do
+    for name in AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE NET_RAW SETFCAP SETGID SETPCAP SETUID SYS_CHROOT; do
+      grep -q "\"CAP_$name\"" "$spec" || exit 1
+    done
+  done
 }
 
 # The file /etc/hosts of a pod is on the disk of its emptyDir volumes.
@@ -67,3 +78,10 @@ pod_has_hairpin() {
   link=${link%/*}
   [ ! -d "$link/brport" ] || grep -qx 1 "$link/brport/hairpin_mode" || [ $(($(cat "$link/master/flags") & 0x100)) != 0 ]
 }
+
+pod_has_loopback() { nsenter --net="/proc/$process/ns/net" ip -o address show lo up | grep -q ' 127.0.0.1/'; }
+
+pod_has_logs() { ls /var/log/pods/*_"$uid"/*/*.log >/dev/null; }
+
+# Each runtime gives a pod 64 MiB by default.
+pod_has_shm() { [ "$(stat -c %a "$root/dev/shm")" = 1777 ] && [ $(($(stat -f -c '%b * %S' "$root/dev/shm"))) -ge $((64 << 20)) ]; }

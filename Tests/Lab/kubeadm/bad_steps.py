@@ -71,6 +71,8 @@ BEFORE_UNCORDON = {
     "slow-network": Damage(
         "tc qdisc add dev eth0 root tbf rate 500kbit burst 16kb latency 400ms", "tc qdisc del dev eth0 root", "much slower"
     ),
+    "hidden-clients": firewall("POSTROUTING -s 10.78.0.0/24 -o cni0 -j MASQUERADE", "is now masqueraded", table="nat"),
+    "moved-logs": kubelet_setting("podLogsDir", "/var/log", "are not in /var/log/pods"),
     "no-service-addresses": firewall("PREROUTING -d 10.96.0.0/12 -j NOTRACK", "API Service", table="raw"),
 }
 

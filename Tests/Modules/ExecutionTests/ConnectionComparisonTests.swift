@@ -61,6 +61,8 @@ struct ConnectionComparisonTests {
         case .nodePort: "port 8000 on n00"
         case .database: "the probe pod cannot reach database:5432"
         case .sourceNAT: "traffic from the probe pod to database:5432 is no longer masqueraded to the node's address"
+        case .masquerade: "to the probe pod is now masqueraded, so pods do not see the client's address"
+        case .webProxy: "the probe pod gets HTTP status 403 from Service shop/web instead of 200"
         case .streams: "kubectl exec and port-forward fail for pods on the node; the check `connection/kubelet/stream`"
         case .kubeconfig: "the machine cannot access the Kubernetes API using /etc/kubernetes/kubelet.conf"
         case .largePackets: "MTU-sized packets from the probe pod do not reach pod shop/"

@@ -38,7 +38,12 @@ package struct LostPath: Sendable {
                 : "port \(list) on \(to) is unreachable from \(from)"
         case .tcp where path.lacksSourceNAT(answer):
             return "traffic from \(from) to \(to) is no longer masqueraded to the node's address"
-        case .tcp, .http: return "\(from) cannot reach \(to)"
+        case .tcp: return "\(from) cannot reach \(to)"
+        case .http:
+            return
+                "\(from) gets HTTP status \(answer.details.first ?? "") from \(to) instead of \(path.requiredDetail ?? "")"
+        case .udp where answer.result == .open:
+            return "traffic from \(from) to \(to) is now masqueraded, so pods do not see the client's address"
         case .udp, .arrival: return "UDP from \(from) does not reach port \(test.port ?? 0) on \(to)"
         case .packet: return "MTU-sized packets from \(from) do not reach \(to)"
         case .speed: return "the connection from \(from) to \(to) is much slower than before"
@@ -92,6 +97,7 @@ extension NetworkPath {
         case (.packet, _): "connection/packet"
         case (.hostsFile, _): "connection/hosts-file"
         case (.speed, _): "connection/speed"
+        case (.udp, .probePod): "connection/client-address"
         case (.loss, _): "connection/loss"
         case (.podEnvironment, _): "connection/new-pod/\(test.name ?? "")"
         case (.kubeconfig, _): "connection/kubeconfig\(test.name ?? "")"
@@ -107,8 +113,8 @@ extension NetworkPath {
     package var title: LocalizableMessage {
         let to = destinationText(node: "the machine")
         switch test.kind {
-        case .tcp where destination != .node && destination != .probePod: return "the connection to \(to)"
-        case .tcp, .http, .udp, .arrival: return "port \(test.port ?? 0) on \(to)"
+        case .tcp where destination != .node && destination != .probePod, .http: return "the connection to \(to)"
+        case .tcp, .udp, .arrival: return "port \(test.port ?? 0) on \(to)"
         case .packet: return "delivery of MTU-sized packets to \(to)"
         case .dns, .dnsOverTCP, .resolver, .name, .hostsFile: return "a DNS query"
         case .image: return "an image pull from \(registry ?? "")"

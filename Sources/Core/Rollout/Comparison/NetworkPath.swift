@@ -103,6 +103,8 @@ package struct NetworkPath: Hashable, Sendable, Codable {
     package var worksElsewhere = false
     /// True if the node has replaced the probe pod's address by its own. Nil for all other paths.
     package var needsSourceNAT: Bool?
+    /// What the answer must still say: the status of an HTTP request, or that a datagram has kept its source address.
+    package var requiredDetail: String?
 
     package init(
         from sources: [Source],
@@ -116,6 +118,10 @@ package struct NetworkPath: Hashable, Sendable, Codable {
     package var needsProbePod: Bool { destination == .probePod || sources.contains(.probePod) }
 
     package func accepts(_ result: ConnectionResult) -> Bool { result == .open || result == .refused && acceptsRefusal }
+
+    package func accepts(_ answer: ConnectionAnswer) -> Bool {
+        accepts(answer.result) && requiredDetail.map(answer.details.contains) ?? true
+    }
 }
 
 extension String {

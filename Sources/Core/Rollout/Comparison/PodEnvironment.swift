@@ -2,7 +2,7 @@ import ClusterModel
 
 /// Something that each new pod gets from its node. `library/pod-environment.sh` reads the raw values, and has the limits.
 package enum PodEnvironment: String, CaseIterable {
-    case token, files, processes, descriptors, memory, privileges, disk, programs, hairpin
+    case token, files, processes, descriptors, memory, privileges, disk, programs, hairpin, loopback, logs, shm
 
     var failureText: LocalizableMessage {
         switch self {
@@ -15,6 +15,9 @@ package enum PodEnvironment: String, CaseIterable {
         case .disk: "a new pod has too little ephemeral storage for files or logs"
         case .programs: "a new pod cannot run binaries from an emptyDir volume"
         case .hairpin: "a new pod cannot reach itself through a Service"
+        case .loopback: "the containers of a new pod cannot reach each other on localhost"
+        case .logs: "the logs of a new pod are not in /var/log/pods, where log collectors read them"
+        case .shm: "a new pod cannot use /dev/shm as a non-root user, or gets less than 64 MiB there"
         }
     }
 }

@@ -57,6 +57,12 @@ extension ConnectionChecker {
             path.sources = zip(path.sources, own).filter { $0.1?.result == best.result }.map(\.0)
             path.acceptsRefusal = best.result == .refused
             if path.destination == .other, best.details.contains("translated") { path.needsSourceNAT = true }
+            if path.test.kind == .http { path.requiredDetail = best.details.first }
+            if path.test.kind == .udp, path.destination == .probePod {
+                // Only the source address matters here, because the other paths show whether the pod can be reached.
+                guard best.details.contains("untranslated") else { continue }
+                path.requiredDetail = "untranslated"
+            }
             // Another node has to ask the same server for the same name.
             if path.sources == [.probePod], path.test.host.isEmpty, best.details.count == 2 {
                 (path.test.host, path.test.name) = (best.details[0], best.details[1])
@@ -82,7 +88,7 @@ extension ConnectionChecker {
             let own = sources.compactMap { source in
                 answers[Attempt(source: source, test: places.test(of: path))].map { (source: source, answer: $0) }
             }
-            if own.contains(where: { path.accepts($0.answer.result) && !path.lacksSourceNAT($0.answer) }) {
+            if own.contains(where: { path.accepts($0.answer) && !path.lacksSourceNAT($0.answer) }) {
                 working.insert(path.subject)
             } else if let failed = own.first(where: { $0.answer.result != .untestable }), await hasDestination(path) {
                 comparison.losses.append(LostPath(path: path, source: failed.source, answer: failed.answer))
@@ -132,9 +138,7 @@ extension ConnectionChecker {
                     .compactMap { path in path.controlTest(on: peer).map { (path, $0) } }
                 let answers = await run(open.map(\.1), on: peer, from: origin, timeout: timeout)
                 for (path, test) in open {
-                    if let result = answers[test]?.result, result != .untestable {
-                        results[path] = path.accepts(result)
-                    }
+                    if let answer = answers[test], answer.result != .untestable { results[path] = path.accepts(answer) }
                 }
             }
         }

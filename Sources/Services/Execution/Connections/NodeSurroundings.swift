@@ -28,6 +28,7 @@ struct NodeSurroundings: Sendable {
     private static let maxClientsOfPort = 2
     private static let maxDestinationsOfOtherPods = 12
     private static let maxPortsOfProbePod = 16
+    private static let maxRequests = 2
     /// The discard port of RFC 863. Nothing listens there, so no program sees the many handshakes.
     private static let closedPort = 9
 
@@ -62,7 +63,11 @@ struct NodeSurroundings: Sendable {
             [ConnectionTest(.dns), ConnectionTest(.dnsOverTCP)] + (hasResolver ? [ConnectionTest(.resolver)] : [])
         let secondFamily = services.secondFamily.map { ConnectionTest(.tcp, $0.host, port: $0.port) }
         let environment = PodEnvironment.allCases.map { ConnectionTest(.podEnvironment, name: $0.rawValue) }
-        var paths = outgoingPaths(dns + destinationsOfPods(inUse) + secondFamily + environment, from: .probePod)
+        let destinations = destinationsOfPods(inUse)
+        // A proxy that intercepts web traffic accepts every handshake, so only a request shows who answers.
+        let requests = destinations.filter { $0.port == 80 && services.names[$0.host] != nil }.prefix(Self.maxRequests)
+            .map { ConnectionTest(.http, $0.host, port: $0.port) }
+        var paths = outgoingPaths(dns + destinations + requests + secondFamily + environment, from: .probePod)
         paths += remotePods.flatMap { self.paths(to: $0, from: .probePod) }
         paths += [ConnectionTest(.logs), ConnectionTest(.stream)].map {
             NetworkPath(from: [.apiServer], to: .probePod, $0)
@@ -77,6 +82,8 @@ struct NodeSurroundings: Sendable {
             paths += tests.map { NetworkPath(from: machines(peers), to: .probePod, $0, acceptsRefusal: true) }
             paths.append(NetworkPath(from: machines(peers), to: .probePod, ConnectionTest(.packet, host)))
             paths.append(lossPath(to: .probePod, at: host))
+            let datagram = ConnectionTest(.udp, host, port: Self.closedPort)
+            paths.append(NetworkPath(from: machines(peers), to: .probePod, datagram))
             paths.append(NetworkPath(from: pods, to: .probePod, tests[0], acceptsRefusal: true))
         }
         return paths.filter { !$0.sources.isEmpty }
@@ -114,7 +121,7 @@ struct NodeSurroundings: Sendable {
             let destination: NetworkPath.Destination =
                 if test == api {
                     .api
-                } else if test.kind == .tcp, let name = services.names[test.host] {
+                } else if [.tcp, .http].contains(test.kind), let name = services.names[test.host] {
                     .service(name: name)
                 } else if let other = nodesByAddress[test.host] {
                     other == node ? .node : .otherNode(name: other)

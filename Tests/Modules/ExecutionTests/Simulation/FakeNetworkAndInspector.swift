@@ -8,10 +8,11 @@ import Synchronization
 
 /// The address of a machine is its name, and that of its probe pod is `probe-NAME`. Any other pod has its UID.
 ///
-/// Each machine has clients on port 8000, and its pods use the server `database`.
+/// Each machine has clients on port 8000, and its pods use the server `database` and the Service `web`.
 struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
     enum Fault: CaseIterable {
         case incoming, packetLoss, dns, api, nodePort, database, sourceNAT, largePackets, streams, kubeconfig
+        case masquerade, webProxy
     }
 
     let services: ServiceTargets
@@ -52,6 +53,7 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
     func serviceTargets() -> ServiceTargets {
         var all = services
         all.api = TCPEndpoint("api", port: 443)
+        all.names["web"] = "shop/web"
         return all
     }
 
@@ -62,17 +64,26 @@ struct FakeNetwork: ProbePodAPI, PodNetworkAPI, ConnectionTester {
 
     func listConnections(on node: NodeSSHTarget, repositories: [String]?, asRoot: Bool) -> [String] {
         ["address \(node.node)", "in 9 tcp \(node.node) 8000 balancer direct", "pod 5 database 5432"]
-            + ["kubeconfig /etc/kubernetes/kubelet.conf"]
+            + ["pod 4 web 80", "kubeconfig /etc/kubernetes/kubelet.conf"]
     }
 
     func run(_ batch: ConnectionTestBatch, on node: NodeSSHTarget) async throws -> [ConnectionTest: ConnectionAnswer] {
         if endsWithErrors(node.node) { return [:] }
         // Only the connections to real pods need no root.
         let appResult = batch.asRoot ? nil : try await connectToApp(batch.tests.map(\.host), node.node)
-        let translation = batch.origin == .machine || fault(node.node) == .sourceNAT ? "untranslated" : "translated"
         return batch.tests.reduce(into: [:]) { answers, test in
             let result = appResult ?? result(of: test, from: node.node, isFromPod: batch.origin != .machine)
-            answers[test] = ConnectionAnswer(result, details: test.kind == .dns ? ["dns", "name"] : [translation])
+            answers[test] = ConnectionAnswer(result, details: details(of: test, on: node.node, from: batch.origin))
+        }
+    }
+
+    private func details(of test: ConnectionTest, on node: String, from origin: ConnectionTestBatch.Origin) -> [String]
+    {
+        switch test.kind {
+        case .dns: ["dns", "name"]
+        case .http where test.host == "web": [origin != .machine && fault(node) == .webProxy ? "403" : "200"]
+        case .arrival: [fault(node) == .masquerade ? "translated" : "untranslated"]
+        default: [origin == .machine || fault(node) == .sourceNAT ? "untranslated" : "translated"]
         }
     }
 
