@@ -54,7 +54,8 @@ package struct Volume: Hashable, Sendable {
     /// True if the claim allows several nodes to write at once (`ReadWriteMany`).
     package var isForManyNodes = true
     package var deletion: TerminatingObjectKind?
-    /// A second node from which the volume fails to detach. The attach/detach controller gives it to no third one.
+    /// A node other than the pod's whose VolumeAttachment has a `detachError`. A replacement pod on any other node
+    /// would get a Multi-Attach error.
     package var nodeOfStuckAttachment: String?
     /// The storage in bytes that the volume will need when it is provisioned. The keys come from
     /// `capacityKey(of:for:)`. Empty if the CSI driver reports no capacity.
