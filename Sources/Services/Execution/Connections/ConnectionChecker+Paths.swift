@@ -57,7 +57,11 @@ extension ConnectionChecker {
             path.sources = zip(path.sources, own).filter { $0.1?.result == best.result }.map(\.0)
             path.acceptsRefusal = best.result == .refused
             if path.destination == .other, best.details.contains("translated") { path.needsSourceNAT = true }
-            if path.test.kind == .http { path.requiredDetail = best.details.first }
+            if path.test.kind == .http {
+                // A server error can pass by itself, and its end is no loss.
+                guard let status = best.details.first, !status.hasPrefix("5") else { continue }
+                path.requiredDetail = status
+            }
             if path.test.kind == .udp, path.destination == .probePod {
                 // Only the source address matters here, because the other paths show whether the pod can be reached.
                 guard best.details.contains("untranslated") else { continue }

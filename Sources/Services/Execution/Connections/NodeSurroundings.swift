@@ -28,7 +28,8 @@ struct NodeSurroundings: Sendable {
     private static let maxClientsOfPort = 2
     private static let maxDestinationsOfOtherPods = 12
     private static let maxPortsOfProbePod = 16
-    private static let maxRequests = 2
+    private static let maxWebServices = 2
+    private static let handshakesWithWebService = 8
     /// The discard port of RFC 863. Nothing listens there, so no program sees the many handshakes.
     private static let closedPort = 9
 
@@ -64,10 +65,9 @@ struct NodeSurroundings: Sendable {
         let secondFamily = services.secondFamily.map { ConnectionTest(.tcp, $0.host, port: $0.port) }
         let environment = PodEnvironment.allCases.map { ConnectionTest(.podEnvironment, name: $0.rawValue) }
         let destinations = destinationsOfPods(inUse)
-        // A proxy that intercepts web traffic accepts every handshake, so only a request shows who answers.
-        let requests = destinations.filter { $0.port == 80 && services.names[$0.host] != nil }.prefix(Self.maxRequests)
-            .map { ConnectionTest(.http, $0.host, port: $0.port) }
-        var paths = outgoingPaths(dns + destinations + requests + secondFamily + environment, from: .probePod)
+        let webServices = destinations.filter { $0.port == 80 && services.names[$0.host] != nil }
+        let webTests = webServices.prefix(Self.maxWebServices).flatMap(Self.tests(ofWebService:))
+        var paths = outgoingPaths(dns + destinations + webTests + secondFamily + environment, from: .probePod)
         paths += remotePods.flatMap { self.paths(to: $0, from: .probePod) }
         paths += [ConnectionTest(.logs), ConnectionTest(.stream)].map {
             NetworkPath(from: [.apiServer], to: .probePod, $0)
@@ -87,6 +87,15 @@ struct NodeSurroundings: Sendable {
             paths.append(NetworkPath(from: pods, to: .probePod, tests[0], acceptsRefusal: true))
         }
         return paths.filter { !$0.sources.isEmpty }
+    }
+
+    /// A proxy that intercepts web traffic accepts every handshake, so only a request shows who answers. Stale Service
+    /// rules send only some connections to pods that are gone, so one handshake is not enough. The name keeps them apart.
+    private static func tests(ofWebService service: ConnectionTest) -> [ConnectionTest] {
+        [ConnectionTest(.http, service.host, port: service.port)]
+            + (1...handshakesWithWebService).map {
+                ConnectionTest(.tcp, service.host, port: service.port, name: "\($0)")
+            }
     }
 
     private func lossPath(to destination: NetworkPath.Destination, at host: String) -> NetworkPath {
