@@ -132,6 +132,28 @@ struct ConnectionComparisonTests {
         #expect(simulation.state.now.since(end) < .seconds(90))
     }
 
+    @Test func `a node that alone cannot start a pod fails as soon if it then turns NotReady`() throws {
+        func brokenRuntime() -> RunSimulation {
+            var simulation = simulation(
+                seed: 2,
+                startsPods: { Self.stepEnd(on: $0, in: $1) == nil },
+                fault: { _, _ in nil }
+            )
+            simulation.outline.timeouts.nodeReady = .seconds(600)
+            return simulation
+        }
+        let (staysReady, turnsNotReady) = (brokenRuntime(), brokenRuntime())
+        let (start, node) = (staysReady.state.now, staysReady.outline.waves[0].nodes[0])
+        _ = try staysReady.runProcess()
+        let end = try #require(Self.stepEnd(on: node, in: staysReady.state))
+        let index = try #require(staysReady.state.cluster.input.cluster.nodes.firstIndex { $0.name == node })
+        turnsNotReady.change { $0.schedule(.lost(node: index), after: end.since(start) + .seconds(30)) }
+
+        let reason = try #require(try turnsNotReady.runProcess()?.whyHalted)
+        #expect(reason.contains("is still not Ready"), "\(reason)")
+        #expect(turnsNotReady.state.now.since(end) < .seconds(90))
+    }
+
     @Test func `tests that end with errors halt the run before the node's steps, and blame no node`() throws {
         let second = "n002"
         let simulation = simulation(

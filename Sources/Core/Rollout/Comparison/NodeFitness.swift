@@ -48,6 +48,10 @@ enum NodeFitness {
         case .notReady, .noReportSinceReboot, .missingComponent:
             // After a reboot, the probe pod can start while the node waits for its kubelet and its DaemonSet pods.
             if isVerifying, progress.lastReboot != nil { effects = probe }
+            // A broken runtime fails the probe pod first, and turns the node NotReady half a minute later.
+            if let lost = lostConnectionDeadline(on: node, in: run), end.map({ lost < $0 }) == true {
+                (end, shownLimit) = (lost, lost.since(start))
+            }
             if case .missingComponent = blocker { detail = startProblemOfAgent(on: node, in: run) }
             if case .missingComponent = blocker, let (crash, text) = crashingAgent(on: node, in: run) {
                 detail = text
