@@ -85,6 +85,9 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/check-group.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/check-group.sh" suffix(, 0)
     }},
+    {"library/cleanup-jobs.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/cleanup-jobs.sh" suffix(, 0)
+    }},
     {"library/connect.pl", (const unsigned char[]){
 #embed "../../../playbooks/library/connect.pl" suffix(, 0)
     }},

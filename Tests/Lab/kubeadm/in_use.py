@@ -69,8 +69,18 @@ IN_USE = {
     "next-start": Damage(
         f"echo '[broken' >>{CONTAINERD_CONFIG}",
         f"sed -i '/^\\[broken/d' {CONTAINERD_CONFIG}",
-        "maintenance left a problem that will affect the next reboot \\(containerd would fail to restart",
+        "maintenance left a latent problem \\(containerd would fail to restart",
         change=CONTAINERD_CONFIG,
+    ),
+    "cleanup-timer": Damage(
+        "systemd-run --unit tidy --on-calendar=daily find /var/lib/kubelet/pods -type f -mtime +1 -delete",
+        "systemctl stop tidy.timer",
+        "tidy.service deletes files in the volumes of running pods",
+    ),
+    "cleanup-rule": Damage(
+        "echo 'e /var/lib/kubelet/pods/*/volumes - - - 1d' >/etc/tmpfiles.d/tidy.conf",
+        "rm /etc/tmpfiles.d/tidy.conf",
+        "/etc/tmpfiles.d/tidy.conf deletes files in the volumes of running pods",
     ),
     # The connection that Evenkeel has opened before the step stays open.
     "ssh-lockout": Damage(

@@ -19,7 +19,7 @@ struct OperationsPageTests {
         "the machine lost … during maintenance": "a loss keeps the first node cordoned",
         "…; Evenkeel's test pod did not have this problem before maintenance":
             "each user of a pod must be able to read its files",
-        "maintenance left a problem that will affect the next reboot (…)":
+        "maintenance left a latent problem (…)":
             "a setting that breaks the next start of sshd is a new problem",
         "new SSH logins fail: …": "a refused new login is an error",
         "likely cause: step …": "the command of the halt returns the failed node to service",

@@ -48,7 +48,7 @@ package struct NodeFindings: Sendable {
         let reason: LocalizableMessage =
             losses.isEmpty
             ? """
-            maintenance left a problem that will affect the next reboot (\(LocalizableMessage.list(problems.map(\.text), limit: 3))); \
+            maintenance left a latent problem (\(LocalizableMessage.list(problems.map(\.text), limit: 3))); \
             \(fix)
             """
             : """

@@ -1,0 +1,44 @@
+# shellcheck shell=sh
+# Finds scheduled jobs that delete files in the volumes of running pods. Most run once a day, so no pod shows the loss
+# before the whole cluster has the job.
+
+check_cleanup_jobs() {
+  { cleaning_tmpfiles_rules; cleaning_scripts; } | sort -u | while read -r file; do
+    report_problem "cleanup-job$file" "$file deletes files in the volumes of running pods" "exclude the kubelet's directory"
+  done
+}
+
+# Prints the files with a rule that ages the directory of the pods, its parents or its content. The sixth field is the age,
+# and the type x excludes a path: see tmpfiles.d(5).
+cleaning_tmpfiles_rules() {
+  systemd-tmpfiles --cat-config --no-pager | awk -v pods=/var/lib/kubelet/pods/ '
+    /^# \/[^ ]*\.conf( -> .*)?$/ { file = $2 }
+    { path = $2 "/"; sub(/\/+$/, "/", path); covers = index(pods, path) == 1 }
+    $1 == "x" && covers { is_excluded = 1 }
+    $1 ~ /^[dDevqQ]/ && $6 ~ /[0-9]/ && (covers || index(path, pods) == 1) { cleaning[file] = 1 }
+    END { if (!is_excluded) for (file in cleaning) print file }'
+}
+
+# A plain `rm` does not count: many sites remove the empty directories of orphaned pods with it.
+cleaning_scripts() {
+  scheduled_files | while read -r file; do
+    commands=$(grep -Iv '^[[:space:]]*#' "$file") || continue
+    printf '%s\n' "$commands" | grep -Eq '/kubelet/pods|kubernetes\.io~empty-dir' || continue
+    if printf '%s\n' "$commands" | grep -Eq 'tmpwatch|tmpreaper|[[:space:]]-delete|-exec(dir)? [^ ]*rm |xargs.* rm '; then
+      echo "$file"
+    fi
+  done
+}
+
+# Prints the crontabs, the units that active timers start, and the scripts that these name.
+scheduled_files() {
+  {
+    find /etc/crontab /etc/cron.* /var/spool/cron -type f
+    systemctl list-units --type timer --state active --plain --no-legend --full | awk '{ print $1 }' |
+      xargs -r -d '\n' systemctl show --property Unit --value -- | grep . |
+      xargs -r -d '\n' systemctl show --property FragmentPath --value -- | grep .
+  } | while read -r file; do
+    echo "$file"
+    grep -Ev '^[[:space:]]*#' "$file" | grep -Eo '/(usr|opt|root|home|etc|srv)/[[:alnum:]_./-]+'
+  done | sort -u | while read -r file; do [ ! -f "$file" ] || echo "$file"; done
+}
