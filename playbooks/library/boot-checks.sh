@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # files.sh, trial-boot.sh and kubelet-checks.sh set $work, $trial and $program.
-# evenkeel include=kernel-checks.sh,machine-state.sh,boot-units.sh,boot-network.sh,cleanup-jobs.sh,static-pods.sh,kubelet-checks.sh,trial-boot.sh
+# evenkeel include=kernel-checks.sh,machine-state.sh,boot-units.sh,boot-network.sh,scheduled-jobs.sh,static-pods.sh,kubelet-checks.sh,trial-boot.sh
 # Checks the next start of what a node and its run need. The plan calls check_next_boot for each playbook that reboots.
 
 check_next_boot() {
@@ -35,7 +35,7 @@ next_start_findings() (
     check_kubelet_at_boot &
     check_own_servers &
     check_programs &
-    check_cleanup_jobs &
+    check_scheduled_jobs &
     { check_reboot; check_return "$(next_kernel)"; } &
     check_next_services
     check_unit_restarts

@@ -85,9 +85,6 @@ static const EmbeddedPlaybookFile files[] = {
     {"library/check-group.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/check-group.sh" suffix(, 0)
     }},
-    {"library/cleanup-jobs.sh", (const unsigned char[]){
-#embed "../../../playbooks/library/cleanup-jobs.sh" suffix(, 0)
-    }},
     {"library/connect.pl", (const unsigned char[]){
 #embed "../../../playbooks/library/connect.pl" suffix(, 0)
     }},
@@ -207,6 +204,9 @@ static const EmbeddedPlaybookFile files[] = {
     }},
     {"library/runtimes.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/runtimes.sh" suffix(, 0)
+    }},
+    {"library/scheduled-jobs.sh", (const unsigned char[]){
+#embed "../../../playbooks/library/scheduled-jobs.sh" suffix(, 0)
     }},
     {"library/selection.sh", (const unsigned char[]){
 #embed "../../../playbooks/library/selection.sh" suffix(, 0)

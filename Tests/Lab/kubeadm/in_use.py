@@ -75,12 +75,12 @@ IN_USE = {
     "cleanup-timer": Damage(
         "systemd-run --unit tidy --on-calendar=daily find /var/lib/kubelet/pods -type f -mtime +1 -delete",
         "systemctl stop tidy.timer",
-        "tidy.service deletes files in the volumes of running pods",
+        "tidy.service deletes or modifies files in the volumes of running pods",
     ),
     "cleanup-rule": Damage(
         "echo 'e /var/lib/kubelet/pods/*/volumes - - - 1d' >/etc/tmpfiles.d/tidy.conf",
         "rm /etc/tmpfiles.d/tidy.conf",
-        "/etc/tmpfiles.d/tidy.conf deletes files in the volumes of running pods",
+        "/etc/tmpfiles.d/tidy.conf deletes or modifies files in the volumes of running pods",
     ),
     # The connection that Evenkeel has opened before the step stays open.
     "ssh-lockout": Damage(

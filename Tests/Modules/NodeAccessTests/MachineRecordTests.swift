@@ -67,16 +67,18 @@ struct MachineRecordTests {
         ("find /var/lib/kubelet/pods/*/volumes -type f -mtime +1 -delete", true),
         ("cd /var/lib/kubelet/pods && find . -mmin +60 | xargs rm -f", true),
         ("tmpreaper 1d /data/kubelet/pods", true),
+        ("find /var/lib/kubelet/pods -type d -perm -0002 -exec chmod o-w {} +", true),
+        ("chown -R root /var/lib/kubelet/pods", true),
         ("find /var/log -mtime +7 -delete", false),
-        ("du -s /var/lib/kubelet/pods/* >/tmp/sizes; rm /tmp/sizes", false),
+        ("du -s /var/lib/kubelet/pods/* >/tmp/sizes; chmod 644 /tmp/sizes; rm /tmp/old", false),
     ])
-    func `a new cron job is a problem if it deletes the files of pods`(command: String, deletes: Bool) async throws {
+    func `a new cron job is a problem if it modifies the files of pods`(command: String, isHarmful: Bool) async throws {
         try await withMachine { machine, job in
             try #require(try await machine.shell.recordMachine(of: job, node: nil))
             try await machine.installFake(command, for: "tidy")
             try await machine.command("mkdir -p /etc/cron.d; echo '@daily root /usr/local/bin/tidy' >/etc/cron.d/tidy")
             let problems = try await machine.shell.compareMachine(of: job, node: nil)?.startProblems
-            #expect(problems?.map(\.code) == (deletes ? ["cleanup-job/usr/local/bin/tidy"] : []))
+            #expect(problems?.map(\.code) == (isHarmful ? ["scheduled-job/usr/local/bin/tidy"] : []))
         }
     }
 

@@ -17,7 +17,7 @@ struct MachineScript {
                     "machine-state", "reboot", "kernel-checks", "grub", "trial-boot", "trial-countdown", "kexec",
                     "preflight",
                 ]
-                    + ["boot-checks", "boot-firewall", "boot-network", "boot-units", "cleanup-jobs"]
+                    + ["boot-checks", "boot-firewall", "boot-network", "boot-units", "scheduled-jobs"]
             case .preflight: Self.boot.files + ["files", "services", "kubelet-checks", "etcd", "static-pods"]
             case .connections:
                 ["connections", "connections-in-use", "files", "services", "preflight"]

@@ -1,10 +1,10 @@
 # shellcheck shell=sh
-# Finds scheduled jobs that delete files in the volumes of running pods. Most run once a day, so no pod shows the loss
-# before the whole cluster has the job.
+# Finds scheduled jobs that delete files in the volumes of running pods, or change their permissions. Most run once a
+# day, so no pod shows the harm before the whole cluster has the job.
 
-check_cleanup_jobs() {
-  { cleaning_tmpfiles_rules; cleaning_scripts; } | sort -u | while read -r file; do
-    report_problem "cleanup-job$file" "$file deletes files in the volumes of running pods" "exclude the kubelet's directory"
+check_scheduled_jobs() {
+  { cleaning_tmpfiles_rules; modifying_scripts; } | sort -u | while read -r file; do
+    report_problem "scheduled-job$file" "$file deletes or modifies files in the volumes of running pods" "exclude the kubelet's directory"
   done
 }
 
@@ -19,14 +19,13 @@ cleaning_tmpfiles_rules() {
     END { if (!is_excluded) for (file in cleaning) print file }'
 }
 
-# A plain `rm` does not count: many sites remove the empty directories of orphaned pods with it.
-cleaning_scripts() {
+# Only a sweep of a whole tree counts. A plain `rm` or `chmod` usually concerns the script's own output.
+modifying_scripts() {
+  sweeps='tmpwatch|tmpreaper|[[:space:]]-delete|(-exec|xargs).*[ /](rm|truncate|chmod|chown|chgrp) |ch(mod|own|grp) -R'
   scheduled_files | while read -r file; do
     commands=$(grep -Iv '^[[:space:]]*#' "$file") || continue
     printf '%s\n' "$commands" | grep -Eq '/kubelet/pods|kubernetes\.io~empty-dir' || continue
-    if printf '%s\n' "$commands" | grep -Eq 'tmpwatch|tmpreaper|[[:space:]]-delete|-exec(dir)? [^ ]*rm |xargs.* rm '; then
-      echo "$file"
-    fi
+    if printf '%s\n' "$commands" | grep -Eq "$sweeps"; then echo "$file"; fi
   done
 }
 
