@@ -1,17 +1,20 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2154  # files.sh sets $work.
 # Finds scheduled jobs that delete files in the volumes of running pods, or change their permissions. Most run once a
 # day, so no pod shows the harm before the whole cluster has the job.
 
-check_scheduled_jobs() {
-  { cleaning_tmpfiles_rules; modifying_scripts; } | sort -u | while read -r file; do
+check_scheduled_jobs() (
+  make_work_folder
+  kubelet_command >"$work/arguments"
+  pods=$(kubelet_root | sed 's,/*$,/pods,')
+  { cleaning_tmpfiles_rules "$pods"; modifying_scripts "$pods"; } | sort -u | while read -r file; do
     report_problem "scheduled-job$file" "$file deletes or modifies files in the volumes of running pods" "exclude the kubelet's directory"
   done
-}
+)
 
-# Prints the files with a rule that ages the directory of the pods, its parents or its content. The sixth field is the age,
-# and the type x excludes a path: see tmpfiles.d(5).
+# cleaning_tmpfiles_rules PODS: prints the files with a rule that ages this directory, its parents or its content. The sixth
+# field is the age, and the type x excludes a path: see tmpfiles.d(5).
 cleaning_tmpfiles_rules() {
-  systemd-tmpfiles --cat-config --no-pager | awk -v pods=/var/lib/kubelet/pods/ '
+  systemd-tmpfiles --cat-config --no-pager | awk -v pods="$1/" '
     /^# \/[^ ]*\.conf( -> .*)?$/ { file = $2 }
     { path = $2 "/"; sub(/\/+$/, "/", path); covers = index(pods, path) == 1 }
     $1 == "x" && covers { is_excluded = 1 }
@@ -19,12 +22,12 @@ cleaning_tmpfiles_rules() {
     END { if (!is_excluded) for (file in cleaning) print file }'
 }
 
-# Only a sweep of a whole tree counts. A plain `rm` or `chmod` usually concerns the script's own output.
+# modifying_scripts PODS: only a sweep of a whole tree counts. A plain `rm` or `chmod` usually concerns the script's own output.
 modifying_scripts() {
   sweeps='tmpwatch|tmpreaper|[[:space:]]-delete|(-exec|xargs).*[ /](rm|truncate|chmod|chown|chgrp) |ch(mod|own|grp) -R'
   scheduled_files | while read -r file; do
     commands=$(grep -Iv '^[[:space:]]*#' "$file") || continue
-    printf '%s\n' "$commands" | grep -Eq '/kubelet/pods|kubernetes\.io~empty-dir' || continue
+    printf '%s\n' "$commands" | grep -qF -e "$1" -e /kubelet/pods -e kubernetes.io~empty-dir || continue
     if printf '%s\n' "$commands" | grep -Eq "$sweeps"; then echo "$file"; fi
   done
 }
