@@ -337,6 +337,20 @@ struct RealPodTests {
         #expect(machine.run.stopReason == nil && machine.run.nodes["a"]?.hasFailed == false)
     }
 
+    @Test func `a cleared canary returns to service while the run waits for the workload`() {
+        var machine = afterFirstNode(pods: .web(on: "b", "c")) {
+            ($0.waves[0].isCanary, $0.soak) = (true, .seconds(30))
+        }
+        machine.replay([.evicted("p", from: "b"), .gone("p", from: "b")])
+        machine.replay([.podFailed(node: "a", pod: .shop("new"), workloads: [StateMachineHarness.web])])
+        machine.replay([.nodeSuspected(node: "a", reason: "crash"), .cordoned(node: "a")])
+        machine.replay([.nodeCleared(node: "a", reason: "the workload")])
+        machine.pods[0] = Self.crashing("newer", on: "b")
+        #expect(machine.observe() == [.runProbePod(node: "a")])
+        #expect(machine.record(.podStarted(node: "a", pod: nil), .verified(node: "a")) == [.uncordon(node: "a")])
+        #expect(machine.record(.uncordoned(node: "a")).isEmpty)
+    }
+
     @Test func `a pause during the control still holds when the node is cleared`() {
         var machine = isolated()
         machine.replay([.interrupted, .nodeCleared(node: "a", reason: "the workload")])

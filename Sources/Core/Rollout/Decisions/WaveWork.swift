@@ -43,8 +43,10 @@ enum WaveWork {
     }
 
     /// Nodes that began before the run was interrupted continue at once, even if the rest of their wave may not start.
-    static func continueStartedNodes(of wave: Wave, _ cluster: WatchedClusterCache, in run: inout RunView) -> Decision {
-        run.recorded.hasBegun(wave) ? work(on: wave, cluster, in: &run) : .idle
+    /// So does a node that was cordoned again for a control.
+    static func continueStartedNodes(in run: inout RunView) -> Decision {
+        guard let wave = run.currentWave, let cluster = run.cluster, run.recorded.hasBegun(wave) else { return .idle }
+        return work(on: wave, cluster, in: &run)
     }
 }
 

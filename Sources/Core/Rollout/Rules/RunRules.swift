@@ -78,7 +78,7 @@ struct PrepareNodes: RunRule {
         let others: LocalizableMessage = waiting.count > 1 ? " and \(waiting.count - 1, "other node")" : ""
         let reason: LocalizableMessage = "\(first)\(others): waiting for the playbook's prepare steps"
         let wait = Wait(reason, since: run.startOfWait(for: reason), deadline: nil)
-        return Decision.wait(wait).beside(WaveWork.continueStartedNodes(of: wave, cluster, in: &run))
+        return Decision.wait(wait).beside(WaveWork.continueStartedNodes(in: &run))
             .adding(next.map { .prepare(node: $0) }).beside(baseline(before: wave, cluster, in: &run))
     }
 
@@ -101,7 +101,7 @@ struct WatchCanary: RunRule {
     func decide(in run: inout RunView) -> Decision? {
         let decision = run.session.canary.watchCanary(&run.comparison.sparePods, in: run)
         if run.session.canary.hasProblem, decision != nil { run.session.waveStart.resetTimeout() }
-        return decision
+        return decision?.beside(WaveWork.continueStartedNodes(in: &run))
     }
 }
 
@@ -145,7 +145,8 @@ struct RunNextTask: RunRule {
         if let node = run.recorded.unfinishedNodes(before: task).first {
             return .record(.halted(reason: "\(task.title) cannot start, because \(node) is not done"))
         }
-        return RuleEvaluator.decide(before: UpcomingWork.upcomingWork(task, in: run), in: &run) ?? start
+        let wait = RuleEvaluator.decide(before: UpcomingWork.upcomingWork(task, in: run), in: &run)
+        return wait?.beside(WaveWork.continueStartedNodes(in: &run)) ?? start
     }
 }
 

@@ -10,7 +10,7 @@ struct StartWave: RunRule {
             RuleEvaluator.decide(before: UpcomingWork.upcomingWork(wave, cluster, in: run), in: &run)
             ?? run.session.waveStart.requestValidation(of: wave, cluster, in: run)
         return start.adding(WaveWork.uncordonInterruptedDrains(while: start.effects, in: run)).beside(
-            WaveWork.continueStartedNodes(of: wave, cluster, in: &run)
+            WaveWork.continueStartedNodes(in: &run)
         )
     }
 
