@@ -25,7 +25,8 @@ for wanted in "$@"; do
 done
 [ ${#missing[@]} -gt 0 ] || exit 0
 
-install=(env DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends "${missing[@]}")
+# A machine that has just booted often runs unattended-upgrades, which holds the lock.
+install=(env DEBIAN_FRONTEND=noninteractive apt-get install -o DPkg::Lock::Timeout=300 --yes --no-install-recommends "${missing[@]}")
 as_root=()
 if [ "$(id -u)" != 0 ]; then
     sudo -n true 2>/dev/null || fail "missing ${missing[*]}: run  sudo apt-get install ${missing[*]}"

@@ -29,7 +29,10 @@ def os_patch(cluster: Cluster, evenkeel: Evenkeel) -> str:
     with cluster.client() as seen:
         output = evenkeel.run()
     expect_in_service(cluster)
-    expect_equal("rebooted", [node for node in cluster.nodes if cluster.boot_id(node) != boots[node]], ["worker-1"])
+    expect_equal("rebooted", [node for node in cluster.nodes if cluster.boot_id(node) != boots[node]], ["worker-1", "worker-2"])
+    # The shims of DaemonSet pods outlive both the drain and the restart of containerd.
+    for reason in ("worker-1: reboot: /boot/vmlinuz-99.2-lab", "worker-2: reboot: containerd.service still uses the old"):
+        expect(reason in output, f"the run does not say {reason!r}")
     expect_equal("the new kernel", cluster.ssh("worker-1", "cat /boot/vmlinuz-99.2-lab"), "2\n")
     for node in cluster.workers:
         expect(cluster.ssh(node, "dpkg-query --show containerd").endswith("+lab1\n"), f"{node} has the old containerd")

@@ -68,7 +68,8 @@ def owner_health(workers: tuple[str, ...], cluster: Cluster, evenkeel: Evenkeel)
 
     playbook = cluster.logs / "pause.yaml"
     playbook.write_text("name: pause\nsteps:\n- {name: pause, run: sleep 3}\n")
-    evenkeel.plan("maintenance", *workers, playbook=playbook)
+    waiver = "local-data default/search until 2099-12-31: each member can only return to its own node"
+    evenkeel.plan("maintenance", *workers, "--waive", waiver, playbook=playbook)
     with evenkeel.started("run", "plan.json") as run:
         wait_until("the first worker is drained", lambda: has_logged(": drained"))
         set_health("YELLOW")

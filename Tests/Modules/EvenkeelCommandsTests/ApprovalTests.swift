@@ -27,7 +27,7 @@ extension RunFeatureTests {
                 try await site.pollOnce()
                 try await site.run("report --state-dir state --evidence -o csv").prints(
                     ",worker-1,",
-                    ",kim; lee,1,CHG-2041,done,"
+                    #","kim; lee",1,CHG-2041,done,"#
                 )
                 try await site.run("history export --state-dir state").prints("CHG-2041")
             }

@@ -92,7 +92,7 @@ extension RunFeatureTests {
         @Test func `without the right to create pods, a drain says so once and continues`() async throws {
             try await SSHClusterFixture.with(cluster: Self.cluster { $0.forbidsPodCreation = true }) { site in
                 let result = try await site.run("drain worker-1")
-                #expect(result.errorLines.count { $0.contains("cannot pre-pull images") } == 1)
+                #expect(result.errorLines.count { $0.contains("the pre-pull pod was rejected") } == 1)
                 #expect(await hasMovedSolo(site))
             }
         }

@@ -54,7 +54,7 @@ extension RunFeatureTests {
                 // Without a replacement node, these pods fit nowhere.
                 try await site.run("plan replace gpu-1", exits: 3)
                 try await site.run("plan replace gpu-1 --with spare-1")
-                    .prints("label pool=gpu, label rack=r-7, taint dedicated=gpu:NoSchedule")
+                    .prints("label pool=gpu, label rack=r-7, taint", "dedicated=gpu:NoSchedule")
                 try await site.savePlan("replace gpu-1 --with spare-1 --delete-node")
                 try await site.run(run)
                 await expectReplaced(site)
