@@ -84,12 +84,15 @@ struct MachineRecordTests {
 
     @Test(arguments: [("/data/k8s", true), ("/data", true), ("/var/lib/kubelet", false)])
     func `a tmpfiles rule is compared with the root directory that the kubelet uses`(
-        directory: String, isHarmful: Bool
+        directory: String,
+        isHarmful: Bool
     ) async throws {
         try await withMachine { machine, job in
             try await machine.installFake(
                 "[ \"$*\" != 'cat kubelet.service' ] || printf '[Service]\\nExecStart=/usr/bin/kubelet --root-dir=/data/k8s/\\n'",
-                for: "systemctl", in: "/usr/local/sbin")
+                for: "systemctl",
+                in: "/usr/local/sbin"
+            )
             try await machine.installFake("cat /rules", for: "systemd-tmpfiles")
             try #require(try await machine.shell.recordMachine(of: job, node: nil))
             try await machine.command("printf '# /etc/tmpfiles.d/tidy.conf\\ne \(directory) - - - 1d\\n' >/rules")
