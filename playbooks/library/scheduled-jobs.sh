@@ -1,4 +1,5 @@
 # shellcheck shell=sh disable=SC2154  # files.sh sets $work.
+# evenkeel include=files.sh,kubelet-checks.sh
 # Finds scheduled jobs that delete files in the volumes of running pods, or change their permissions. Most run once a
 # day, so no pod shows the harm before the whole cluster has the job.
 
