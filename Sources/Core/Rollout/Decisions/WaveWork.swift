@@ -43,7 +43,7 @@ enum WaveWork {
     }
 
     /// Nodes that began before the run was interrupted continue at once, even if the rest of their wave may not start.
-    /// So does a node that was cordoned again for a control.
+    /// So does a maintained node that was cordoned again to find out whether it makes pods fail.
     static func continueStartedNodes(in run: inout RunView) -> Decision {
         guard let wave = run.currentWave, let cluster = run.cluster, run.recorded.hasBegun(wave) else { return .idle }
         return work(on: wave, cluster, in: &run)
