@@ -18,7 +18,7 @@ umask 022
 work=$(mktemp -d "$lab/work.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 # The scripts work in a copy of the project, so that a release in its dist/ stays as it is.
-cp -r "$project"/{packaging,scripts,playbooks,docs,README.md,CHANGELOG.md,LICENSE} "$work"
+cp -r "$project"/{packaging,scripts,playbooks,docs,LICENSE} "$project"/*.md "$work"
 ln -s "$project"/{.build,.git,Benchmarks,Sources,Tests} "$work"
 mkdir "$work/dist"
 strip -o "$work/dist/evenkeel" "$program"
