@@ -10,7 +10,7 @@ import Testing
 /// Plays runs whose step breaks one thing on its node. The rules in `RunSimulation+Rules.swift` judge each process.
 struct BadStepTests {
     /// These seeds reach rare states, such as a pod that restarts while the baseline is recorded.
-    private static let rareSeeds: Set<UInt64> = [31, 56, 68, 71, 83, 105, 200, 278, 538, 939]
+    private static let rareSeeds: Set<UInt64> = [31, 56, 68, 71, 83, 105, 200, 237, 278, 538, 939]
 
     @Test(
         arguments: rareSeeds.union(1...UInt64(TestThoroughness.cases(26, of: 1000))).sorted().map(BadStepScenario.init)
@@ -33,6 +33,22 @@ struct BadStepTests {
         let holder = try #require(try interrupted.sharedRunState).holder
         let end = try interrupted.runProcess(aborts: scenario.ending == .abort, holder: holder)
         #expect(Verdict(of: interrupted, end) == Verdict(rightFor: scenario, repairs: repairs), "after the ending")
+    }
+
+    @Test(arguments: [false, true])
+    func `a suspect node ends cordoned after a crash at any point`(aborts: Bool) throws {
+        let scenario = BadStepScenario(seed: 692)
+        try #require(scenario.fault == .podsCrash)
+        let whole = scenario.makeSimulation()
+        _ = try whole.runProcess()
+        for point in (1...whole.crashPoints).reversed() {
+            let crashed = try scenario.makeSimulation().crash(at: point)
+            guard crashed.events.contains(where: { if case .nodeSuspected = $0 { true } else { false } }) else {
+                break
+            }
+            _ = try crashed.runProcess(aborts: aborts)
+            #expect(crashed.state.harmedNodesInService == [], "crash point \(point)")
+        }
     }
 }
 

@@ -20,6 +20,7 @@ enum NodeIsolation {
         }
         var wait = Wait("moving pods off the failed node", since: progress.phaseStartedAt, deadline: nil)
         if run.hasEffectInFlight(node) { return .wait(wait) }
+        if run.isUncordonedSuspect(node, cluster) { return .wait(wait, doing: [.cordon(node: node)]) }
         let secondTry = SecondTry(on: node, in: run)
         if let decision = secondTry?.advance() { return decision }
         if !progress.isCordoned { return progress.mayBeCordoned ? .wait(wait, doing: [.cordon(node: node)]) : nil }

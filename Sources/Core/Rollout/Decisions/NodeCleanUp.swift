@@ -52,7 +52,9 @@ enum NodeCleanUp {
         in run: RunView
     ) -> Decision {
         if let wait = waitForRunningAction(on: node, progress, cluster, in: run) { return wait }
-        if progress.hasFailedInService, !progress.isCordoned { return act(.cordon(node: node), progress) }
+        if progress.hasFailedInService, !progress.isCordoned || run.isUncordonedSuspect(node, cluster) {
+            return act(.cordon(node: node), progress)
+        }
         if let reason = reasonToStayCordoned(node, progress, cluster, in: run) {
             return .record(.leftCordoned(node: node, reason: reason))
         }

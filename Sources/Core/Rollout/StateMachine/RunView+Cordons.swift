@@ -31,6 +31,12 @@ extension RunView {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
+    /// A crash between the uncordon for a ``SecondTry`` and its journal entry leaves a suspect node schedulable.
+    func isUncordonedSuspect(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
+        guard let progress = nodes[node] else { return false }
+        return progress.isSuspected && progress.isCordoned && session.cordons.hasLostCordon(node, cluster)
+    }
+
     /// Kubernetes removes the taint `unschedulable` a moment after the uncordon.
     func showsOwnCordon(_ node: Node) -> Bool {
         node.unschedulable ? ownsCordon(node) : node.taints.contains { $0.key == Taint.unschedulableKey }
