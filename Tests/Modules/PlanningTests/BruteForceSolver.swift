@@ -27,6 +27,11 @@ struct BruteForceSolver {
 
     private func contains(_ wave: Int, _ node: Int) -> Bool { wave >> node & 1 == 1 }
 
+    /// The last healthy replica stays until a replacement is Ready, whatever the PDB allows.
+    private func evictionsAtOnce(of app: Int) -> Int {
+        min(puzzle.apps[app].allowed, max(1, puzzle.app.count { $0 == app } - 1))
+    }
+
     /// The eviction rounds that the slowest node of the wave needs. Nil if the zone limit or a PDB forbids the wave.
     private func rounds(_ home: [Int], _ wave: Int) -> Int? {
         if let limit = puzzle.perZone {
@@ -42,10 +47,10 @@ struct BruteForceSolver {
             for pod in home.indices where home[pod] == node { counts[puzzle.app[pod]] += 1 }
             for (app, count) in counts.enumerated() {
                 totals[app] += count
-                rounds = max(rounds, (count + puzzle.apps[app].allowed - 1) / puzzle.apps[app].allowed)
+                rounds = max(rounds, (count + evictionsAtOnce(of: app) - 1) / evictionsAtOnce(of: app))
             }
         }
-        for (app, count) in totals.enumerated() where count > rounds * puzzle.apps[app].allowed { return nil }
+        for (app, count) in totals.enumerated() where count > rounds * evictionsAtOnce(of: app) { return nil }
         return rounds
     }
 
@@ -64,7 +69,7 @@ struct BruteForceSolver {
             if fitsOnReturn(home, wave, recreated), satisfiesRulesOnReturn(home, wave),
                 fitsInAnyOrder(home, wave, recreated),
                 isAllowed(before, home, wave, rounds),
-                !hasNeedlessWait(before, home, wave, rounds, recreated)
+                !hasNeedlessWait(before, home, wave, recreated)
             {
                 explore(home, left: left & ~wave, recreated: recreated)
             }
@@ -149,15 +154,16 @@ struct BruteForceSolver {
         }
     }
 
-    /// True if a pod waits although another node could take it, with all other placements unchanged.
-    private func hasNeedlessWait(_ before: [Int], _ home: [Int], _ wave: Int, _ rounds: Int, _ recreated: Int) -> Bool {
+    /// True if a pod waits although another node could take it, with all other placements unchanged. A waiting pod
+    /// outlasts all evictions, so the number of rounds does not matter.
+    private func hasNeedlessWait(_ before: [Int], _ home: [Int], _ wave: Int, _ recreated: Int) -> Bool {
         home.indices.contains { pod in
             guard contains(wave, home[pod]) else { return false }
             return (0..<nodes).contains { node in
                 var other = home
                 other[pod] = node
                 return !contains(wave, node) && hasCapacity(home, node, recreated, for: pod)
-                    && isAllowed(before, other, wave, rounds)
+                    && isAllowed(before, other, wave, 1)
             }
         }
     }
@@ -238,7 +244,7 @@ struct BruteForceSolver {
     ) -> Bool {
         let zone = domain(node, topology)
         return moves.count { domain($0.0, topology) == zone && domain($0.1, topology) == zone }
-            > puzzle.apps[app].allowed
+            > evictionsAtOnce(of: app)
     }
 
     private func satisfiesAffinity(_ moved: [Int], _ pods: [Int], _ before: [Int], _ home: [Int], _ rounds: Int) -> Bool

@@ -67,6 +67,10 @@ struct UnschedulableDiagnosis {
     /// Explains how one rule blocks the pod. Empty if the rule plays no part.
     func reasons(of pod: Int, _ rule: Finding.Rule) -> [UnschedulableReason] {
         if rule == .pinnedPod { return context.permanentReason(for: pod, on: node).map { [$0] } ?? [] }
+        let sharesVolume = !state.relations.ruleSet(of: pod).sharedVolumeCounters.isEmpty
+        if rule == .budgetDeadlock, !sharesVolume, !mayEvictReplicasTogether(with: pod) {
+            return reasons(of: pod, .podAffinity)
+        }
         let (why, fix): (LocalizableMessage, LocalizableMessage) =
             switch rule {
             case .noCapacity: explainCapacity(pod)
@@ -90,7 +94,7 @@ struct UnschedulableDiagnosis {
                     "shares a ReadWriteOnce volume with pods that stay on another node",
                     "use the volume from only one pod, or make it ReadWriteMany"
                 )
-            case _ where !state.relations.ruleSet(of: pod).sharedVolumeCounters.isEmpty:
+            case _ where sharesVolume:
                 (
                     "shares a ReadWriteOnce volume with other pods on its node, but disruption budgets allow only one "
                         + "eviction at a time, so the drain would deadlock",
@@ -103,6 +107,15 @@ struct UnschedulableDiagnosis {
                 )
             }
         return [UnschedulableReason(rule: rule, why: why, fix: fix)]
+    }
+
+    /// False if even the loosest PDB would not help, because the last healthy replica or a quorum must stay.
+    private func mayEvictReplicasTogether(with index: Int) -> Bool {
+        let pod = indexed.pod(index)
+        guard let workload = pod.workload else { return true }
+        let here = state.podsOnNode[node].count { indexed.pod($0).workload == workload }
+        let healthy = context.countHealthyPods()[workload] ?? 0
+        return here <= context.cluster.maxConcurrentEvictions(allowedByPDB: here, healthy: healthy, workloadOf: pod)
     }
 
     private func ports(of pod: Int) -> String {
