@@ -56,7 +56,7 @@ private enum InterPodRuleCases {
             .holds { $0.moves.count { $0.to != "w-1" } == 2 }
         PlanCase("pods that need one another on their node cannot leave it one after another")
             .given(near(by: TestLabels.host).budget("shop/x", ["minAvailable": 1])).only("w-1")
-            .waves([]).obstacles(only: [.budgetDeadlock])
+            .waves([]).obstacles(only: [.podAffinity])
 
         // Three rules keep each ingress pod off all other nodes.
         let rules = SpecBuilder.main(["ports": [["containerPort": 8000, "hostPort": 80]]]).and(

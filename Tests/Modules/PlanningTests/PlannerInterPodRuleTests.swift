@@ -31,9 +31,18 @@ import Testing
         #expect(moves.count == 2 && Set(moves.map(\.to)).count == 1)
     }
 
-    @Test func `pods with mutual affinity under a PDB that allows one eviction are a deadlock`() {
+    @Test func `the affinity is reported if all replicas need each other, because no PDB would let them move`() {
         plan(of: 2, nodes: ["w-1"]) {
             $0.addWorkload("pair", on: ["w-1", "w-1"]) { $0.podAffinity = [term("pair", hostKey)] }
+            $0.addBudget("pair", app: "pair", .maxUnavailable(.count(1)))
+        }.check([], ["pod-affinity w-1", "pod-affinity w-1"])
+    }
+
+    @Test func `the PDB is reported if it alone keeps pods that need each other from moving together`() {
+        plan(of: 2, nodes: ["w-1"]) {
+            $0.addWorkload("front", on: ["w-1"]) { $0.podAffinity = [term("pair", hostKey)] }
+            $0.addWorkload("back", on: ["w-1"]) { $0.podAffinity = [term("pair", hostKey)] }
+            for index in $0.pods.indices { $0.pods[index].labels["app"] = "pair" }
             $0.addBudget("pair", app: "pair", .maxUnavailable(.count(1)))
         }.check([], ["budget-deadlock w-1", "budget-deadlock w-1"])
     }

@@ -30,12 +30,6 @@ import Testing
         }
     }
 
-    @Test(arguments: [176, 2181] as [UInt64])
-    func `no PDB is blamed if all replicas are on one node and need each other`(seed: UInt64) {
-        let puzzle = RandomRuleCluster(seed: seed)
-        #expect(plan(puzzle, puzzle.cluster).obstacles.map(\.rule) == [.podAffinity, .podAffinity])
-    }
-
     /// Expects that removing a node's obstacles makes this node, or more nodes in total, drainable.
     private func expectRealObstacles(of plan: Plan, _ puzzle: RandomRuleCluster, _ cluster: Cluster, seed: Int) {
         for node in Set(plan.obstacles.compactMap(\.node)).sorted() {
