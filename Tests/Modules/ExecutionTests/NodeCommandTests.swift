@@ -86,8 +86,8 @@ struct NodeCommandTests {
         #expect(simulation.state.site.calls == nodes.map { "\(isBefore ? "beforeDrain" : "afterReturn") \($0)" })
     }
 
-    /// With these seeds, a process dies between an uncordon and its `afterReturn`.
-    private static let rareSeeds: Set<UInt64> = [28, 351]
+    /// With these seeds, a process dies between an uncordon and its `afterReturn`, in two while a node is a suspect.
+    private static let rareSeeds: Set<UInt64> = [28, 237, 278, 351]
 
     @Test(
         arguments: rareSeeds.union(1...UInt64(TestThoroughness.cases(14, of: 400))).sorted().map(BadStepScenario.init)

@@ -60,7 +60,8 @@ struct CleanUpFailedNode: NodeRule {
     func decide(for node: NodeInWave, in run: RunView) -> Decision? {
         guard let cluster = run.cluster else {
             if let undo = NodeCleanUp.undoWithoutAPI(node.name, node.progress, in: run) { return undo }
-            let hasWork = node.progress.isUntouched || run.recorded.wantsUndo(on: node.name)
+            let hasWork =
+                node.progress.isUntouched || node.progress.isSuspected || run.recorded.wantsUndo(on: node.name)
             return hasWork && !run.spec.isWithoutAPI ? .wait(node.wait(for: "the cluster is unreachable")) : nil
         }
         return NodeCleanUp.cleanUpFailedNode(node.name, node.progress, cluster, in: run)
