@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs `make test` on a copy of the project in a new minimal Debian 12: as a user with sudo, and then as root. Needs root.
+# Runs `make demo` and `make test` as a user with sudo in a new minimal Debian 12, and then `make test` as root. Needs root.
 #
 # The system has only what docs/install.md asks for. Swift and the clones of the Swift libraries come from this machine.
 set -euo pipefail
@@ -56,10 +56,14 @@ hash -r
 umount --lazy /old-root
 cd "$copy"
 
-# The times are the user and system time of the build and of all tests.
-make_test() { time env --ignore-environment LANG=C.UTF-8 "$@" make test; }
-echo 'bare-debian: make test as a user with sudo'
-make_test HOME=/home/tester USER=tester PATH=/opt/swift/usr/bin:/usr/local/bin:/usr/bin:/bin \
-    setpriv --reuid tester --regid tester --init-groups
-echo 'bare-debian: make test as root'
-make_test HOME=/root USER=root PATH=/opt/swift/usr/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+# run_make USER TARGET: the times are those of the build and of all programs that it runs.
+run_make() {
+    local path=/opt/swift/usr/bin:/usr/local/bin:/usr/bin:/bin
+    [ "$1" != root ] || path+=:/usr/local/sbin:/usr/sbin:/sbin
+    echo "bare-debian: make $2 as $1"
+    time env --ignore-environment LANG=C.UTF-8 HOME="$(getent passwd "$1" | cut -d: -f6)" USER="$1" PATH="$path" \
+        setpriv --reuid "$1" --regid "$1" --init-groups make "$2"
+}
+run_make tester demo
+run_make tester test
+run_make root test
