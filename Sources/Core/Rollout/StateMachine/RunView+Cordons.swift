@@ -31,7 +31,8 @@ extension RunView {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// A crash between the uncordon for a ``SecondTry`` and its journal entry leaves a suspect node schedulable.
+    /// A suspect node is uncordoned briefly to test one more pod. If Evenkeel crashes before it records that, the
+    /// journal shows a cordon that the node no longer has.
     func isUncordonedSuspect(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
         guard let progress = nodes[node] else { return false }
         return progress.isSuspected && progress.isCordoned && session.cordons.hasLostCordon(node, cluster)
