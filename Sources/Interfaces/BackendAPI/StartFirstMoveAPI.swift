@@ -10,8 +10,10 @@ package protocol StartFirstMoveAPI: Sendable {
 
     /// Has a replacement pod created while this pod keeps running. A second call changes nothing.
     ///
-    /// - Returns: false if the pod must be evicted as usual.
-    func beginMove(of pod: PodID, uid: String) async throws -> Bool
+    /// - Parameter askingWebhooks: true to move only a pod whose eviction no admission webhook or policy would deny. The
+    ///   move itself is no eviction, so they would not see it.
+    /// - Returns: nil if the pod must be evicted as usual.
+    func beginMove(of pod: PodID, uid: String, askingWebhooks: Bool) async throws -> EvictionOutcome?
 
     /// Waits until the replacement serves, takes the old pod out of its Services, and deletes it. Does nothing unless a
     /// move has begun, also in another process. A cancelled move is rolled back.

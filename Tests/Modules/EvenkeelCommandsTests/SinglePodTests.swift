@@ -51,7 +51,7 @@ extension RunFeatureTests {
                 let workloads = try await site.run("report --state-dir state --output json").json.at("workloads").items
                 #expect(workloads.first { $0.at("workload") == "shop/solo" }?.at("secondsDown").doubleOrNaN == 0)
                 let asked = await site.server.withCluster { $0.auditLog.map(\.path) }
-                #expect(!asked.contains { $0.contains("solo") && $0.contains("eviction") })
+                #expect(!asked.contains { $0.contains("solo") && $0.hasSuffix("/eviction") })
                 #expect(asked.contains { $0.contains("/pods/solo-") }, "it has moved")
                 #expect(!asked.contains { $0.contains("/deployments/") }, "Argo CD and Flux have nothing to revert")
             }
@@ -68,13 +68,28 @@ extension RunFeatureTests {
             }
         }
 
+        @Test func `by default, the only pod moves only once a webhook stops denying its eviction`() async throws {
+            let cluster = SSHClusterFixture.cluster().adding([SSHClusterFixture.singlePodDeployment])
+            try await SSHClusterFixture.planned(cluster: cluster) { site in
+                let veto = FakeAPIFaults.WebhookDenial(code: 403, message: "a backup is running")
+                await site.server.withCluster { $0.faults.evictionDenials["solo"] = veto }
+                try await site.intervene(with: "run plan.json --verbose", at: "a backup is running") { _ in
+                    #expect(await !site.writes().contains { $0.contains("/pods/solo-") })
+                    await site.server.withCluster { $0.faults.evictionDenials["solo"] = nil }
+                }
+                await site.expectMaintained()
+                let moves = await site.writes().filter { $0.contains("/pods/solo-") }
+                #expect(!moves.isEmpty && !moves.contains { $0.hasSuffix("/eviction") })
+            }
+        }
+
         @Test func `a single pod that can run only on its own node is evicted, and waits for it`() async throws {
             let pod = FakePodTemplate(spec: ["nodeSelector": ["role": "bystander"]])
             let cluster = SSHClusterFixture.cluster().adding([.deployment("shop", "solo", replicas: 1, pod: pod)])
             try await SSHClusterFixture.with(cluster: cluster) { site in
                 try await site.run("drain \(SSHClusterFixture.bystander) --timeout 30s")
                 let asked = await site.server.withCluster { $0.auditLog.map(\.path) }
-                #expect(asked.contains { $0.contains("solo") && $0.contains("eviction") })
+                #expect(asked.contains { $0.contains("solo") && $0.hasSuffix("/eviction") })
             }
         }
     }

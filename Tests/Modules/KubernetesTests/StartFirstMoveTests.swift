@@ -53,25 +53,37 @@ struct StartFirstMoveTests {
         call.api.requests.filter { $0.method != "GET" }
     }
 
-    private func begin(_ metadata: String) async throws -> ClientCallResult<Bool> {
-        try await StubAPIServer.call(["GET \(Self.pod)": Self.oldPod(metadata), Self.patch: [.json("{}")]]) {
-            try await $0.beginMove(of: Self.id, uid: "u1")
+    /// - Parameter dryRun: the response to a dry run of the eviction. Nil to ask no webhooks.
+    private func begin(
+        _ metadata: String,
+        dryRun: StubResponse? = nil
+    ) async throws -> ClientCallResult<EvictionOutcome?> {
+        var script: StubResponses = ["GET \(Self.pod)": Self.oldPod(metadata), Self.patch: [.json("{}")]]
+        script[Self.eviction] = dryRun.map { [$0] }
+        return try await StubAPIServer.call(script) {
+            try await $0.beginMove(of: Self.id, uid: "u1", askingWebhooks: dryRun != nil)
         }
     }
 
     @Test func `the pod leaves its ReplicaSet once, and keeps an owner so that nothing prunes it`() async throws {
         let first = try await begin(Self.attached)
-        try #require(try first.value && writes(first).map(\.key) == [Self.patch])
+        try #require(try first.value == .admitted && writes(first).map(\.key) == [Self.patch])
         #expect(writes(first)[0].body.contains(#""labels":{"pod-template-hash":null}"#))
         #expect(writes(first)[0].body.contains(#""name":"solo-5d4f","uid":"","controller":false"#))
         let second = try await begin(Self.detached)
-        #expect(try second.value && writes(second).isEmpty)
+        #expect(try second.value == .admitted && writes(second).isEmpty)
+    }
+
+    @Test func `no move begins while the API server is too busy to ask the webhooks`() async throws {
+        let call = try await begin(Self.attached, dryRun: .json(#"{"kind":"Status","code":429}"#, status: 429))
+        #expect(try call.value == .overloaded(retryAfter: .seconds(1)))
+        #expect(writes(call).map(\.key) == [Self.eviction])
     }
 
     @Test(arguments: [owner("StatefulSet", "solo"), owner("ReplicaSet", "solo-5d4f")])
     func `a pod without a Deployment's ReplicaSet and hash is left to the eviction`(metadata: String) async throws {
         let call = try await begin(metadata)
-        #expect(try !call.value && writes(call).isEmpty)
+        #expect(try call.value == nil && writes(call).isEmpty)
     }
 
     @Test func `the old pod leaves its Service when the replacement is available, and is deleted five seconds later`()
@@ -96,6 +108,13 @@ struct StartFirstMoveTests {
 
     @Test func `after a crash, a pod that has left its Service is deleted`() async throws {
         #expect(writes(try await complete(["GET \(Self.pod)": Self.oldPod(Self.replaced)])).map(\.key) == [Self.delete])
+    }
+
+    @Test func `the old pod is evicted if a webhook denies its deletion`() async throws {
+        let denial = #"{"kind":"Status","code":400,"message":"admission webhook \"w\" denied the request: no"}"#
+        let call = try await complete([Self.delete: [.json(denial, status: 400)]])
+        #expect(try call.value == nil)
+        #expect(writes(call).map(\.key) == [Self.patch, Self.delete, Self.eviction])
     }
 
     @Test func `a move that fails returns the pod to its ReplicaSet`() async throws {

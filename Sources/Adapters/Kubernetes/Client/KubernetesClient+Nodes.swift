@@ -111,9 +111,13 @@ extension KubernetesClient: ClusterMaintenanceAPI {
     }
 
     package func evict(pod: PodID, uid: String) async throws -> EvictionOutcome {
+        try await evict(pod: pod, uid: uid, isDryRun: false)
+    }
+
+    func evict(pod: PodID, uid: String, isDryRun: Bool) async throws -> EvictionOutcome {
         let request = APITransport.Request(
             method: .POST,
-            path: "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction",
+            path: "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)/eviction\(isDryRun ? "?dryRun=All" : "")",
             purpose: "create pods/eviction in namespace \(pod.namespace)",
             json: """
                 {"apiVersion":"\(evictionVersion)","kind":"Eviction",\

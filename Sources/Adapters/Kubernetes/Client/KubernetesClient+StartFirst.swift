@@ -15,8 +15,8 @@ extension KubernetesClient: StartFirstMoveAPI {
         return await isMoveAllowed(in: namespace)
     }
 
-    package func beginMove(of pod: PodID, uid: String) async throws -> Bool {
-        try await StartFirstMove(client: self, id: pod, uid: uid).begin()
+    package func beginMove(of pod: PodID, uid: String, askingWebhooks: Bool) async throws -> EvictionOutcome? {
+        try await StartFirstMove(client: self, id: pod, uid: uid).begin(askingWebhooks: askingWebhooks)
     }
 
     package func completeMove(of pod: PodID, uid: String) async throws -> StartFirstShortcoming? {

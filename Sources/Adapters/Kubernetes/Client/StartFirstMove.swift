@@ -34,15 +34,23 @@ struct StartFirstMove: Sendable {
 
     private var time: any WallClock { client.time }
 
-    /// Takes the pod out of its ReplicaSet. False if it is gone, or has no ReplicaSet to leave.
-    func begin() async throws -> Bool {
-        guard let pod = try await runningPod() else { return false }
-        if pod.formerReplicaSet != nil { return true }
+    /// Takes the pod out of its ReplicaSet. Nil if it is gone, has no ReplicaSet to leave, or a webhook guards it.
+    func begin(askingWebhooks: Bool) async throws -> EvictionOutcome? {
+        guard let pod = try await runningPod() else { return nil }
+        if pod.formerReplicaSet != nil { return .admitted }
         guard let owner = pod.head.owner, owner.kind == "ReplicaSet",
             pod.head.labels[Self.hashLabel] == Self.hash(ofReplicaSet: owner.name)
-        else { return false }
+        else { return nil }
+        if askingWebhooks {
+            switch try await client.evict(pod: id, uid: uid, isDryRun: true) {
+            // An operator ignores a dry run, and moves its pod only after a real eviction request.
+            case .denied: return nil
+            case .overloaded(let delay): return .overloaded(retryAfter: delay)
+            default: break
+            }
+        }
         try await setMembership(false, inReplicaSet: owner.name, uid: owner.uid)
-        return true
+        return .admitted
     }
 
     func complete() async throws -> StartFirstShortcoming? {
@@ -84,7 +92,8 @@ struct StartFirstMove: Sendable {
             try await patch(#""labels":{\#(labels)},"annotations":{"\#(Self.replacedAnnotation)":"true"}"#)
             try await time.sleep(until: time.now + Self.proxyDelay)
         }
-        _ = try await client.delete(pod: id, uid: uid)
+        // An admission policy against the deletion of pods does not apply to evictions.
+        if case .denied = try await client.delete(pod: id, uid: uid) { try await evict() }
         return risk.map { .stoppedInService(reason: $0) }
     }
 

@@ -22,8 +22,8 @@ actor PodEvictor: RunPart {
         var objection = try await dataOwners.problem(beforeEvicting: pod)
         if objection == nil { objection = try await switchPrimary(pod, uid) }
         if let objection { return logged(verdict.event(afterObjection: objection, in: run, at: time.now)) }
-        let answer =
-            try await beginStartFirstMove(of: pod, uid) ? .admitted : try await control.evict(pod: pod, uid: uid)
+        let move = try await beginStartFirstMove(of: pod, uid)
+        let answer = if let move { move } else { try await control.evict(pod: pod, uid: uid) }
         return logged(verdict.event(after: answer, in: run, at: time.now))
     }
 
@@ -80,21 +80,21 @@ actor PodEvictor: RunPart {
 
     // MARK: Start-first moves
 
-    /// False if the pod must be evicted as usual.
-    private func beginStartFirstMove(of pod: PodID, _ uid: String) async throws -> Bool {
+    /// Nil if the pod must be evicted as usual.
+    private func beginStartFirstMove(of pod: PodID, _ uid: String) async throws -> EvictionOutcome? {
         guard let moves = control.startFirstMoves,
             EvictionLimits.startsReplacementFirst(of: pod, uid: uid, in: run)
         else {
-            return false
+            return nil
         }
         let isByDefault = run.cluster?.pod(pod)?.startsFirstByDefault == true
         do {
-            return try await moves.beginMove(of: pod, uid: uid)
+            return try await moves.beginMove(of: pod, uid: uid, askingWebhooks: isByDefault)
         } catch ClusterAPIError.refused(let reason) where isByDefault, ClusterAPIError.denied(let reason)
             where isByDefault
         {
             report(StartFirstShortcoming.evicted(reason: reason).notice(about: pod))
-            return false
+            return nil
         }
     }
 
@@ -114,7 +114,7 @@ actor PodEvictor: RunPart {
             let beginsAgain = !run.isAborting && pod.node.flatMap { run.nodes[$0]?.leaving[uid] } != nil
             return { [report = executor.ports.report] in
                 do {
-                    if beginsAgain { _ = try await moves.beginMove(of: id, uid: uid) }
+                    if beginsAgain { _ = try await moves.beginMove(of: id, uid: uid, askingWebhooks: false) }
                     guard let shortcoming = try await moves.completeMove(of: id, uid: uid) else { return }
                     report(shortcoming.notice(about: id))
                 } catch {

@@ -69,7 +69,7 @@ extension ClusterFixture {
         await server.withCluster { cluster in
             cluster.auditLog
                 .filter { $0.method != "GET" && $0.status < 300 && !$0.path.contains("/leases") }
-                .filter { !$0.path.hasSuffix("/pods?dryRun=All") }
+                .filter { !$0.path.hasSuffix("?dryRun=All") }
                 .map { "\($0.method) \($0.path)" }
         }
     }
