@@ -108,7 +108,10 @@ extension Conformance {
                         lab.kubeconfig("admin"), lab.kubeconfig("wrong-ca"),
                         "through node-1: the server certificate is not signed by"
                     ),
-                    (lab.kubeconfig("admin"), lab.kubeconfig("bad-token"), "through node-1: 401"),
+                    (
+                        lab.kubeconfig("admin"), lab.kubeconfig("bad-token"),
+                        "through node-1: the kubeconfig's credentials were rejected (401"
+                    ),
                 ]
                 for (right, wrong, line) in cases {
                     try scratch.write("evenkeel.yaml", settings.replacing(right, with: wrong))

@@ -10,6 +10,9 @@ struct AuditLog: Sendable {
         /// The object, as `NAMESPACE/NAME`.
         let object: String
         let code: Int
+        let isDryRun: Bool
+
+        var isGrantedEviction: Bool { resource == "pods/eviction" && code == 201 && !isDryRun }
 
         /// The API server stores no access review.
         var isWrite: Bool { !["get", "list", "watch"].contains(verb) && resource != "selfsubjectaccessreviews" }
@@ -71,18 +74,21 @@ struct AuditLog: Sendable {
                 verb: entry.string("verb") ?? "",
                 resource: resource.compactMap { $0 }.joined(separator: "/"),
                 object: "\(object.string("namespace") ?? "")/\(object.string("name") ?? "")",
-                code: entry.object("responseStatus").integer("code") ?? 0
+                code: entry.object("responseStatus").integer("code") ?? 0,
+                isDryRun: entry.string("requestURI")?.contains("dryRun=") == true
             )
         }
         return order.compactMap { requests[$0] }
     }
 
-    /// Returns the user's evictions that violated a PDB, and the pod deletions that bypassed eviction.
+    /// Returns the user's evictions that violated a PDB, and its deletions of pods that no replacement had started first.
     func violations(of user: User, in seen: ClusterRecording) throws -> [String] {
         let requests = try requests(of: user)
-        let evicted = requests.filter { $0.resource == "pods/eviction" && $0.code == 201 }.map(\.object)
+        let evicted = requests.filter(\.isGrantedEviction).map(\.object)
         let deleted = requests.filter { $0.verb.hasPrefix("delete") && $0.resource == "pods" && !$0.isAboutOwnPod }
-        return EvictionAuditor(seen, evicted: evicted, deleted: try deletions(but: user)).violations
-            + deleted.map { "\($0.object) was deleted past its budget" }
+        let auditor = EvictionAuditor(seen, evicted: evicted, deleted: try deletions(but: user))
+        return auditor.violations
+            + deleted.map(\.object).filter { !auditor.replacedFirst.contains($0) }
+            .map { "\($0) was deleted past its budget" }
     }
 }

@@ -4,6 +4,8 @@ struct EvictionAuditor {
     private(set) var violations: [String] = []
     /// The number of evictions that were checked.
     private(set) var checkedCount = 0
+    /// The pods of single-replica workloads whose replacement became Ready while they were still healthy.
+    private(set) var replacedFirst: Set<String> = []
 
     /// For each pod, the number of granted evictions that are not yet matched with a termination.
     private var evicted: [String: Int]
@@ -54,6 +56,10 @@ struct EvictionAuditor {
             if pod.ready, !pod.terminating { uncounted.insert(pod.workload) }
         case .pod(let pod):
             let before = pods.updateValue(pod, forKey: pod.uid)
+            if pod.ready, before?.ready != true, replicas[pod.workload] == 1 {
+                let others = pods.values.filter { $0.workload == pod.workload && $0.uid != pod.uid }
+                replacedFirst.formUnion(others.filter { $0.ready && !$0.terminating }.map(\.id))
+            }
             guard let before, before.ready, !before.terminating else { return }
             if pod.terminating, evicted[pod.id, default: 0] > 0, checkTermination(pod, at: revision) {
                 evicted[pod.id, default: 0] -= 1

@@ -140,6 +140,13 @@ struct EvictionAuditorTests {
         #expect(judge.checkedCount == 2)
     }
 
+    @Test func `only a single replica that is still healthy counts as replaced first`() {
+        let single: [ClusterRecording.Event] = [.replicas("shop/web", 1), .podGone(uid: "b"), .podGone(uid: "c")]
+        #expect(judge(single + [Self.pod("d")]).replacedFirst == ["shop/a"])
+        #expect(judge(single + [Self.pod("a", terminating: true), Self.pod("d")]).replacedFirst.isEmpty)
+        #expect(judge([Self.pod("d")]).replacedFirst.isEmpty)
+    }
+
     @Test func `terminations during a watch gap or by other users are not checked`() {
         #expect(judge([Self.pod("a", terminating: true)], gap: 0...5).checkedCount == 0)
         #expect(judge([Self.pod("a", terminating: true)], evicted: []).checkedCount == 0)

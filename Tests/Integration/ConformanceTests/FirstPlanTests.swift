@@ -15,7 +15,7 @@ extension Conformance {
                 let settings = scratch.path("evenkeel.yaml")
                 let found = try await type(
                     "init",
-                    "--output",
+                    "--file",
                     settings,
                     "--kubeconfig",
                     lab.kubeconfig("admin"),

@@ -99,7 +99,7 @@ struct RandomLabRun {
             }
         }
         tell("done")
-        let requests = try audit.requests(of: .token).filter { $0.resource == "pods/eviction" && $0.code == 201 }
+        let requests = try audit.requests(of: .token).filter(\.isGrantedEviction)
         return RandomRunResult(
             result: try #require(result),
             violations: try audit.violations(of: .token, in: seen),
