@@ -27,6 +27,11 @@ struct WaitReasonTests {
                 last = instant
                 // A node goes on with the same wait after an event about one of its pods, or about its readiness.
                 if event.isEvictionEvent || event.isReadinessChange { return }
+                // A halt lets the nodes in maintenance finish, so their waits go on too.
+                if case .drifted = event {
+                    logged = logged.filter { $0.hasPrefix("node ") }
+                    return
+                }
                 if let node = event.node { logged.remove("node \(node)") } else { logged = [] }
             case .waiting(let wait, _):
                 logged.insert(wait.key)
