@@ -7,6 +7,9 @@ package struct PastRunDurations: Sendable {
     /// The number of node maintenances that were measured.
     package private(set) var maintenanceCount = 0
 
+    /// The time before the first node. Zero if no run has measured it.
+    package let medianPreparationSeconds: Double
+
     private var maintenanceSeconds: [Double] = []
     private var maintenanceSecondsByNode: [String: [Double]] = [:]
     private var drainSeconds: [Double] = []
@@ -18,7 +21,8 @@ package struct PastRunDurations: Sendable {
 
     /// Collects the durations of completed node maintenances. `nodes` must come from earlier runs that did the same
     /// work as the planned run.
-    package init(_ nodes: [SingleRunReport.Node]) {
+    package init(_ nodes: [SingleRunReport.Node], preparationSeconds: [Double] = []) {
+        medianPreparationSeconds = preparationSeconds.sorted().dropFirst(preparationSeconds.count / 2).first ?? 0
         for node in nodes where node.state == .recovered && node.service > 0 {
             maintenanceCount += 1
             maintenanceSeconds.append(node.service)

@@ -31,6 +31,19 @@ package struct RunReportBuilder: Sendable {
         }
     }
 
+    /// The time of the downloads and checks before the first node. Nil if it includes a wait, a halt or a task.
+    package var preparationSeconds: Double? {
+        let starts = history.runs[0].nodeTimelines.compactMap(\.spans.first?.interval.start)
+        guard let first = starts.min() else { return nil }
+        let isInterrupted = timeline.events.prefix { $0.at <= first }.contains {
+            switch $0.event {
+            case .nodeStartsPaused, .resumed: true
+            default: $0.event.task != nil
+            }
+        }
+        return isInterrupted ? nil : first.since(timeline.record.startedAt).seconds
+    }
+
     /// Builds a report that covers exactly the time of this run, with times shown in `zone`.
     package func availabilityReport(in zone: TimeZone) -> AvailabilityReport {
         history.report(on: period(in: zone))

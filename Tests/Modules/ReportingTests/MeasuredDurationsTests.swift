@@ -26,6 +26,18 @@ struct MeasuredDurationsTests {
         )
     }
 
+    @Test func `the time before the first node is measured, unless the run had to wait`() {
+        var journal = TestJournal(waves: [["a"]], [:])
+        var waiting = journal
+        waiting.add([5: .nodeStartsPaused(reason: "the window is closed")])
+        let drain: TestJournal.TimedEvents = [80: .cordoned(node: "a"), 90: .drained(node: "a")]
+        journal.add(drain)
+        waiting.add(drain)
+        let seconds = [journal, waiting].map { RunReportBuilder($0.entry, now: TestJournal.at(100)).preparationSeconds }
+        #expect(seconds == [80, nil])
+        #expect(PastRunDurations([], preparationSeconds: [900, 20, 80]).medianPreparationSeconds == 80)
+    }
+
     @Test func `the wait for the first node is not measured as a drain`() {
         var journal = TestJournal(waves: [["a", "b"]], [0: .cordoned(node: "a")])
         journal.add([0: .cordoned(node: "b"), 1: .eviction(of: "a", from: "a"), 10: .drained(node: "a")])

@@ -119,7 +119,11 @@ struct RehearseCommand: AsyncParsableCommand {
             let rehearsal = PlanSimulator(
                 plan,
                 on: cluster,
-                SimulationParameters(times: measured.estimates(), rates: rates),
+                SimulationParameters(
+                    times: measured.estimates(),
+                    preparationSeconds: measured.medianPreparationSeconds,
+                    rates: rates
+                ),
                 pace: settings.policy.pace == .eager ? .eager : .wave,
                 drainAhead: settings.policy.drainAhead,
                 seed: seed

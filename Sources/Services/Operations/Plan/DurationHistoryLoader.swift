@@ -58,23 +58,25 @@ package struct DurationHistoryLoader: Sendable {
     {
         do {
             guard let journal = try journal() else { return PastRunDurations([]) }
-            return PastRunDurations(try await nodeReports(from: journal, at: context.time.now))
+            return try await durations(in: journal, at: context.time.now)
         } catch {
             context.note("the time estimate ignores earlier runs, because they cannot be read: \(error)")
             return PastRunDurations([])
         }
     }
 
-    /// Returns the node reports of recent runs that used a playbook of the same name.
-    private func nodeReports(from journal: SQLiteJournal, at now: Instant) async throws -> [SingleRunReport.Node] {
+    /// Measures the recent runs that used a playbook of the same name.
+    private func durations(in journal: SQLiteJournal, at now: Instant) async throws -> PastRunDurations {
         var nodes: [SingleRunReport.Node] = []
+        var preparations: [Double] = []
         for record in try await journal.runs().prefix(Self.maxRuns) {
             let plan = try RunReportLoader.plan(of: record)
             guard name(of: plan.playbook) == name(of: playbook) else { continue }
             let report = try await RunReportLoader.report(on: record, plan, from: journal, at: now)
             nodes += report.nodesWithOwnDrainTimes
+            if let seconds = report.preparationSeconds { preparations.append(seconds) }
         }
-        return nodes
+        return PastRunDurations(nodes, preparationSeconds: preparations)
     }
 
     private func name(of playbook: PlaybookStoredInPlan?) -> String? {

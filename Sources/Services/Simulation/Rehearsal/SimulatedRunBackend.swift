@@ -68,10 +68,14 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
         on simulatedCluster: SimulatedCluster
     ) -> (fleet: SimulatedCluster, end: RunFinalStatus?, record: JournalContents) {
         let stage = VirtualTimeExecutor(at: SimulatedCluster.start)
+        let prepared = SimulatedCluster.instant(simulatedCluster.times.preparationSeconds)
         func play(_ ports: SimulatedRunBackend, until end: Instant? = nil) -> RunFinalStatus? {
             let run = ports.makeRunExecutor(plan, pace, drainAhead, expected, until: lastWave, validationCache)
             let result = stage.run(
-                { try await run.run() },
+                {
+                    if stage.now < prepared { try await stage.sleep(until: prepared) }
+                    return try await run.run()
+                },
                 until: end,
                 onAdvance: { ports.advanceCluster(to: $0) },
                 stop: { ports.isKilled.withLock { $0 = true } }
@@ -207,8 +211,8 @@ package final class SimulatedRunBackend: ClusterMaintenanceAPI, NodeShell, RunJo
     package func observe() -> AsyncThrowingStream<ClusterWatchEvent, any Error> {
         let (stream, continuation) = AsyncThrowingStream<ClusterWatchEvent, any Error>.makeStream()
         watchers.withLock { $0.append(continuation) }
-        let isNew = record.withLock(\.events.isEmpty)
-        continuation.yield(.snapshot(isNew ? input.cluster : state.withLock(\.snapshot)))
+        let isUnchanged = executor.now == SimulatedCluster.start
+        continuation.yield(.snapshot(isUnchanged ? input.cluster : state.withLock(\.snapshot)))
         return stream
     }
 

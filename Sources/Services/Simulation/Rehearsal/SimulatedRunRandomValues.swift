@@ -9,6 +9,8 @@ package struct SimulatedRunRandomValues: Sendable {
         case neverReturns = "staysAway"
     }
 
+    /// The time before the run looks at its first wave.
+    package var preparationSeconds = 0.0
     /// The duration of the playbook. Indexed by node.
     package var maintenanceSeconds: [Double]
     /// How long the playbook took in an imaginary earlier run. Indexed by node.

@@ -7,13 +7,16 @@ import Support
 /// The parameters of a simulation: how long things take, and how often faults occur.
 package struct SimulationParameters: Sendable {
     package var times: WaveDurationEstimates
+    /// The time of the downloads and checks before the first node, which the simulation does not make.
+    package var preparationSeconds: Double
     package var rates: FaultProbabilities
 
     package init(
         times: WaveDurationEstimates = WaveDurationEstimates(),
+        preparationSeconds: Double = 0,
         rates: FaultProbabilities = FaultProbabilities()
     ) {
-        (self.times, self.rates) = (times, rates)
+        (self.times, self.preparationSeconds, self.rates) = (times, preparationSeconds, rates)
     }
 }
 
@@ -213,6 +216,7 @@ extension SimulatedRunRandomValues {
         if random.uniform(.deletion) < rates.deletedNode {
             deletions[Int(random.uniform(.deletion, 1) * Double(nodes.count))] = random.uniform(.deletion, 2) * 3600
         }
+        preparationSeconds = conditions.preparationSeconds
         isUpdateBad = random.uniform(.update) < rates.badUpdate
         timeResolution = min(10, max(times.maintenance.low, 1) / 6)
     }

@@ -126,6 +126,8 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         }
         let now = now
         let world = onAdvance(now)
+        // An event that was due at once has woken a task, which must run before any time passes.
+        if state.withLock({ !$0.jobs.isEmpty }) { return true }
         guard let due = [alarm?.due, world].compactMap({ $0 }).min() else { return false }
         if let end, due >= end {
             state.withLock { $0.now = max($0.now, end) }

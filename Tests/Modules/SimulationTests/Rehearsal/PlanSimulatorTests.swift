@@ -1,6 +1,7 @@
 import ClusterModel
 import Execution
 import PlanModel
+import Planning
 import Rollout
 import Support
 import TestSupport
@@ -40,6 +41,22 @@ struct PlanSimulatorTests {
             await outageShares(on: ShopCluster.cluster().changing("tool-0") { $0.startsFirst = true }, nights: 10)
                 .isEmpty
         )
+    }
+
+    @Test func `pods that move at once add no time to a run`() {
+        let times = WaveDurationEstimates(
+            round: EstimatedDurationRange(low: 1, high: 1),
+            maintenance: EstimatedDurationRange(low: 70, high: 70)
+        )
+        let rehearsal = ShopCluster.rehearsal(MaintenancePolicy(maxOut: .count(1)), times: times)
+        #expect(rehearsal.simulateRun(1).night.duration == 420)
+    }
+
+    @Test func `the measured time before the first node delays every node`() {
+        var rehearsal = ShopCluster.rehearsal()
+        let before = rehearsal.simulateRun(1).night.returnTimes
+        rehearsal.conditions.preparationSeconds = 600
+        #expect(rehearsal.simulateRun(1).night.returnTimes == before.map { $0 + 600 })
     }
 
     @Test func `a snapshot without UIDs can be simulated`() async {

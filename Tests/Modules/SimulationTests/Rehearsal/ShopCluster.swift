@@ -44,6 +44,7 @@ enum ShopCluster {
         of purpose: PlanRequest.PlanKind = .maintenance,
         on cluster: Cluster = ShopCluster.cluster(),
         _ policy: MaintenancePolicy = MaintenancePolicy(maxOut: .count(2)),
+        times: WaveDurationEstimates = WaveDurationEstimates(),
         rates: FaultProbabilities = .none,
         seed: UInt64 = 1,
         judgedBy judge: @escaping WaveValidationCache.ValidatorDecorator = { $0 }
@@ -53,7 +54,7 @@ enum ShopCluster {
         return PlanSimulator(
             plan,
             on: cluster,
-            SimulationParameters(rates: rates),
+            SimulationParameters(times: times, rates: rates),
             pace: .eager,
             seed: seed,
             judgedBy: judge
