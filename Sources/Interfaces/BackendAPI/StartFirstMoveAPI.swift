@@ -10,8 +10,8 @@ package protocol StartFirstMoveAPI: Sendable {
 
     /// Has a replacement pod created while this pod keeps running. A second call changes nothing.
     ///
-    /// - Parameter askingWebhooks: true to move only a pod whose eviction no admission webhook or policy would deny. The
-    ///   move itself is no eviction, so they would not see it.
+    /// - Parameter askingWebhooks: true to dry-run an eviction first, and not begin if admission control denies it. The
+    ///   move bypasses the Eviction API, so webhooks on `pods/eviction` would otherwise never be called.
     /// - Returns: nil if the pod must be evicted as usual.
     func beginMove(of pod: PodID, uid: String, askingWebhooks: Bool) async throws -> EvictionOutcome?
 

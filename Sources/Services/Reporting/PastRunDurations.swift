@@ -7,7 +7,7 @@ package struct PastRunDurations: Sendable {
     /// The number of node maintenances that were measured.
     package private(set) var maintenanceCount = 0
 
-    /// The time before the first node. Zero if no run has measured it.
+    /// The time from the start of a run until its first node begins maintenance. Zero without an earlier run.
     package let medianPreparationSeconds: Double
 
     private var maintenanceSeconds: [Double] = []

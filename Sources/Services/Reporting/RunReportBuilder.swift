@@ -31,7 +31,8 @@ package struct RunReportBuilder: Sendable {
         }
     }
 
-    /// The time of the downloads and checks before the first node. Nil if it includes a wait, a halt or a task.
+    /// The time spent on downloads and checks before the first node began maintenance. Nil if the run also paused,
+    /// was resumed or ran a task in that time.
     package var preparationSeconds: Double? {
         let starts = history.runs[0].nodeTimelines.compactMap(\.spans.first?.interval.start)
         guard let first = starts.min() else { return nil }

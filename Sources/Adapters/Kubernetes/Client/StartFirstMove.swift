@@ -92,7 +92,7 @@ struct StartFirstMove: Sendable {
             try await patch(#""labels":{\#(labels)},"annotations":{"\#(Self.replacedAnnotation)":"true"}"#)
             try await time.sleep(until: time.now + Self.proxyDelay)
         }
-        // An admission policy against the deletion of pods does not apply to evictions.
+        // Admission rules for DELETE on `pods` do not match the `pods/eviction` subresource.
         if case .denied = try await client.delete(pod: id, uid: uid) { try await evict() }
         return risk.map { .stoppedInService(reason: $0) }
     }

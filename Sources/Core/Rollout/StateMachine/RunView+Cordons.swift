@@ -31,8 +31,8 @@ extension RunView {
         node.unschedulable && acceptsCordon(of: node.name, by: node.cordonOwner)
     }
 
-    /// A suspect node is uncordoned briefly to test one more pod. If Evenkeel crashes before it records that, the
-    /// journal shows a cordon that the node no longer has.
+    /// A suspect node is uncordoned briefly to test one more pod. After a crash in that moment, the journal says
+    /// that the node is cordoned although it is schedulable.
     func isUncordonedSuspect(_ node: String, _ cluster: WatchedClusterCache) -> Bool {
         guard let progress = nodes[node] else { return false }
         return progress.isSuspected && progress.isCordoned && session.cordons.hasLostCordon(node, cluster)

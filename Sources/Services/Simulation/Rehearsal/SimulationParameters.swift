@@ -7,7 +7,7 @@ import Support
 /// The parameters of a simulation: how long things take, and how often faults occur.
 package struct SimulationParameters: Sendable {
     package var times: WaveDurationEstimates
-    /// The time of the downloads and checks before the first node, which the simulation does not make.
+    /// A fixed delay that stands in for the downloads and checks before the first node begins maintenance.
     package var preparationSeconds: Double
     package var rates: FaultProbabilities
 

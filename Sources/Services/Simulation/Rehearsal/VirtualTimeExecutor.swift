@@ -126,7 +126,7 @@ package final class VirtualTimeExecutor: TaskExecutor, WallClock {
         }
         let now = now
         let world = onAdvance(now)
-        // An event that was due at once has woken a task, which must run before any time passes.
+        // `onAdvance` may have delivered a watch event. Run the tasks that it woke before the clock advances.
         if state.withLock({ !$0.jobs.isEmpty }) { return true }
         guard let due = [alarm?.due, world].compactMap({ $0 }).min() else { return false }
         if let end, due >= end {
